@@ -82,5 +82,18 @@ extension LabSuite {
             #expect(again.code == 0 && again.output.contains("and is due from "), "\(again)")
             #expect(!again.output.contains("kubeadm certs renew"), "\(again)")
         }
+
+        @Test("a renewal says that a CA expires long before the new certificates")
+        func shortAuthority() async throws {
+            let file = "/etc/kubernetes/pki/front-proxy-ca"
+            let short = try await Lab.here.shell(
+                "master1",
+                "openssl x509 -in \(file).crt -signkey \(file).key -days 20"
+            )
+            for master in UpgradeDrill.masters { try await Lab.here.shell(master, "printf %s '\(short)' >\(file).crt") }
+            let note = "not renewed on master2: \(file).crt"
+            let answer = try await Controller().run(Self.inputs + ["--on=master2"], saying: note)
+            #expect(answer.lines.last?.contains("read the note above") == true, "\(answer)")
+        }
     }
 }

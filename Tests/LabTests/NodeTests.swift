@@ -35,8 +35,8 @@ extension LabSuite {
         func patched() async throws {
             try await lab.heal()
             let controller = try Controller()
-            try await lab.play("security-updates.sh", on: ["lb2"])
-            let look = "cat /proc/sys/kernel/random/boot_id; dpkg-query -W lab-kernel lab-held"
+            try await lab.play("security-updates.sh", on: ["lb2"], "", "lab-blocked")
+            let look = "cat /proc/sys/kernel/random/boot_id; dpkg-query -W lab-kernel lab-held lab-blocked"
             let before = try await lab.shell("lb2", look)
             let closed = Int(Date.now.timeIntervalSince1970) % 86400 < 43200 ? "15:00-18:00" : "03:00-06:00"
             let held = try await controller.rollbook(
@@ -50,10 +50,14 @@ extension LabSuite {
             )
             #expect(held.code != 0 && held.errors.contains("It was not started"), "\(held)")
             #expect(try await lab.shell("lb2", look) == before)
-            try await controller.run(["host-maintenance", "--on=lb2"])
+            try await controller.run(["host-maintenance", "--on=lb2"], saying: "not installed: lab-blocked 2; ")
             #expect(try await lab.shell("lb2", look) == before.replacing("kernel\t1", with: "kernel\t2"))
             #expect(try await controller.rollbook("resume", "--runbook", "host-maintenance").code == 0)
-            try await lab.shell("lb2", "dpkg -P lab-kernel lab-held; rm /etc/apt/sources.list.d/security.list")
+            try await controller.run(["host-maintenance", "--on=lb2"], saying: ": nothing was changed; ")
+            try await lab.shell(
+                "lb2",
+                "dpkg -P lab-kernel lab-blocked lab-held; rm /etc/apt/sources.list.d/security.list"
+            )
         }
 
         @Test("a node whose kubelet does not start after the reboot stays cordoned, until the run is resumed")

@@ -25,6 +25,7 @@ struct RunSummary {
             plan.steps.filter { state[$0.id]?.phase == .ok && !undone.contains($0.id) }
                 .map { FinishedWork.Entry($0, output: state[$0.id]?.output) },
             unfinished: plan.steps.filter { state[$0.id]?.isSatisfied != true || undone.contains($0.id) },
+            attempted: plan.steps.filter { [.started, .unknown, .failed].contains(state[$0.id]?.phase) },
             in: plan.cluster
         )
         clients = ClientExperience(plan, state)
@@ -75,12 +76,13 @@ struct RunSummary {
     private var otherWork: String {
         let done = plan.steps.filter { recorded.state[$0.id]?.phase == .ok }
         if !plan.steps.isEmpty, plan.steps.allSatisfy({ $0.kind.hasPrefix("preflight.") }) {
-            let checks = counted(Set(plan.steps.map(\.kind)).count, "check")
+            // A check that is turned off, or that only warns, has not passed.
             let fixes = done.count { $0.stepClass != .read && $0.parameters["fix"] == .bool(true) }
-            return "\(checks) passed on \(counted(Set(plan.steps.map(\.host)).count, "host"))"
+            return "no check failed on \(counted(Set(plan.steps.map(\.host)).count, "host"))"
                 + (fixes == 0 ? "" : ", \(counted(fixes, "problem")) fixed")
         }
-        guard !done.isEmpty else { return "nothing had to be done" }
+        // A step with a warning may have left work undone.
+        guard !done.isEmpty else { return "nothing was changed" }
         let hosts = Set(done.map(\.host)).subtracting([.controller])
         return "\(counted(done.count, "step")) done on \(hosts.isEmpty ? "this machine" : counted(hosts.count, "host"))"
     }

@@ -22,6 +22,14 @@ package struct RenewCertificates: Step {
         package let firstEnd: UTCMoment?
         /// Users' kubeconfigs that still have the old certificate.
         package let copies: [String]
+        /// As in `StepNote`: what kubeadm does not renew and expires soon, such as a CA.
+        let note: String?
+
+        init(_ outlook: RenewalOutlook, on master: HostName, copies: [String]) {
+            firstEnd = outlook.firstEnd
+            self.copies = copies
+            note = outlook.others.map { "not renewed on \(master): \($0)" }
+        }
     }
 
     private static func certificates(_ host: Host, _ cluster: Cluster) -> HostCertificates {
@@ -103,7 +111,7 @@ package struct RenewCertificates: Step {
             state: Self.kept(context)
         )
         let left = (before.copies ?? []).filter { $0 != RenewalOutlook.ownCopy }
-        return Output(firstEnd: try RenewalOutlook(now, paths, names: [], limit: within).firstEnd, copies: left)
+        return Output(try RenewalOutlook(now, paths, names: [], limit: within), on: master.name, copies: left)
     }
 
     private static func kept(_ context: StepContext) -> String {
@@ -119,7 +127,6 @@ package struct RenewCertificates: Step {
         )
         let outlook = try RenewalOutlook(now, paths, names: names, limit: within)
         guard !outlook.isDue else { return .notDone(detail: outlook.summary) }
-        let output = Output(firstEnd: outlook.firstEnd, copies: [])
-        return .done(output: output, detail: outlook.summary)
+        return .done(output: Output(outlook, on: master.name, copies: []), detail: outlook.summary)
     }
 }

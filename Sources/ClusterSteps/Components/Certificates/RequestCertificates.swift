@@ -51,6 +51,7 @@ struct RequestCertificates: RepeatableStep, SigningFolderStep {
         }
         return StepNote(
             "put each signed NAME.crt beside its NAME.csr, then: rollbook run certificates-install --folder \(folder)"
+                + " (if the old ones have expired, use certificates-recover instead)"
         )
     }
 }

@@ -19,7 +19,12 @@ extension FinishedWork {
     }
 
     var etcdRotation: Achievement? {
-        inPhase("drop").hosts("member", of: RotateEtcdAuthority.kind).map { Achievement("etcd's CA replaced on \($0)") }
+        // A run that finishes an abandoned rotation may have only the last phase left.
+        let members =
+            inPhase("drop").hosts("member", of: RotateEtcdAuthority.kind)
+            ?? inPhase("clear").hosts("member", of: RotateEtcdAuthority.kind)
+        if let members { return Achievement("etcd's CA replaced on \(members)") }
+        return entries(of: RotateEtcdAuthority.kind).isEmpty ? nil : Achievement("a rotation of etcd's CA has begun")
     }
 
     var certificates: Achievement? {

@@ -14,7 +14,7 @@ extension FinishedWork {
         let oldest = earlier.compactMap { KubernetesVersion($0) }.filter { $0.description != version }.min()
         let change = "\(oldest?.description ?? "upgraded") to \(version)"
         guard unfinished.contains(where: { [UpgradeKubeadm.kind, UpgradeKubelet.kind].contains($0.kind) }) else {
-            return Achievement("\(change) on \(nodes)")
+            return Achievement("\(change) on \(nodes)" + waitingKubelets)
         }
         // The control planes may all be upgraded before the first kubelet is.
         let parts = [
@@ -22,6 +22,16 @@ extension FinishedWork {
             hosts("node", of: UpgradeKubelet.kind).map { "the kubelet is new on \($0)" },
         ]
         return Achievement("\(change) in part (\(parts.compactMap(\.self).joined(separator: ", ")))")
+    }
+
+    /// On the way over several minor versions, a kubelet stays as long as the skew policy allows.
+    private var waitingKubelets: String {
+        let onTheWay = entries(of: UpgradeKubeadm.kind).filter {
+            $0.step.parameters["then"]?.arrayValue?.isEmpty == false
+        }
+        let hosts = Set(onTheWay.map(\.step.host)).subtracting(entries(of: UpgradeKubelet.kind).map(\.step.host))
+        return hosts.isEmpty
+            ? "" : ", but the kubelet waits for a later minor version on \(counted(hosts.count, "node"))"
     }
 
     var etcdUpgrade: Achievement? {
@@ -40,12 +50,16 @@ extension FinishedWork {
         guard let nodes = hosts("node", of: RevertNode.kind, RevertControlPlane.kind), let restoredBackup else {
             return nil
         }
-        return afterRestore("\(nodes) rolled back to the versions of backup \(restoredBackup)")
+        let text = "\(nodes) rolled back to the versions of backup \(restoredBackup)"
+        // The masters get their old packages while the API still runs on the new data.
+        return entries(of: RestoreEtcdData.kind).isEmpty ? Achievement(text) : afterRestore(text)
     }
 
     var rebuild: Achievement? {
         guard let masters = hosts("master", of: RebuildMaster.kind), let restoredBackup else { return nil }
-        return afterRestore("\(masters) rebuilt from backup \(restoredBackup)")
+        let text = "\(masters) rebuilt from backup \(restoredBackup)"
+        // A rebuild can keep an external etcd as it is.
+        return entries(of: RestoreEtcdData.kind).isEmpty ? Achievement(text, loss: missingAPI) : afterRestore(text)
     }
 
     var restore: Achievement? {
@@ -61,12 +75,19 @@ extension FinishedWork {
 
     private var restoredBackup: String? { entries(of: OpenRestore.kind, OpenRebuild.kind).first?.parameter("backup") }
 
+    private var hasAttemptedStart: Bool { attempted.contains { $0.kind == StartControlPlane.kind } }
+
+    /// Nil once an API server has been verified.
+    private var missingAPI: String? {
+        guard entries(of: StartControlPlane.kind).isEmpty else { return nil }
+        return hasAttemptedStart ? "the start of the API is not verified" : "the API is not started yet"
+    }
+
     private func afterRestore(_ text: String) -> Achievement {
-        // A rebuild can keep an external etcd as it is.
-        guard !entries(of: RestoreEtcdData.kind).isEmpty else { return Achievement(text) }
-        // Until an API server has run on the restored data, `abandon` puts the old data back.
-        guard !entries(of: StartControlPlane.kind).isEmpty else {
-            return Achievement(text, loss: "the API is not started yet")
+        if let missingAPI {
+            // `abandon` puts the old data back only until the first start, even if that start has failed.
+            let loss = hasAttemptedStart ? "; expect that all writes after that backup are lost" : ""
+            return Achievement(text, loss: missingAPI + loss)
         }
         let backup = entries(of: PublishBackup.kind).isEmpty ? ", then take a backup: rollbook run nightly-backup" : ""
         return Achievement(

@@ -51,7 +51,8 @@ extension FinishedWork {
         let staysInEtcd = cluster.topology == .external && cluster.etcdHosts.contains { $0.name.text == removed }
         let first =
             staysInEtcd ? "if etcd still lists it: rollbook run etcd-member-remove --host \(removed), then " : ""
-        return Achievement("\(removed) removed from the cluster", next: first + "remove it from the inventory")
+        let inventory = cluster.host(called: removed)?.nodeEntriesOfInventory ?? "the inventory"
+        return Achievement("\(removed) removed from the cluster", next: first + "remove it from \(inventory)")
     }
 
     private var memberChange: Achievement? {
@@ -88,10 +89,11 @@ extension FinishedWork {
     private var drills: Achievement? {
         let verdicts = outputs(of: DrillFault.self).compactMap { $0?.verdict }
         guard !verdicts.isEmpty else { return nil }
-        let gap = outputs(of: DrillFault.self).compactMap { $0?.clients.gap("new") }.max() ?? 0
+        let clients = outputs(of: DrillFault.self).flatMap { $0?.clients ?? [] }
+        let (new, kept) = (DrillResult.seconds(clients.gap("new")), DrillResult.seconds(clients.gap("kept")))
         return Achievement(
             "\(verdicts.count { $0 == .pass }) of \(counted(verdicts.count, "drill")) passed",
-            loss: "the longest gap was \(DrillResult.seconds(gap))"
+            loss: "the longest gap was \(new) for new connections, and \(kept) for kept ones"
         )
     }
 
@@ -121,7 +123,7 @@ extension FinishedWork {
     private var savedBackup: Achievement? {
         let later = entries.reversed().prefix { $0.step.kind != PublishBackup.kind }
         guard unfinished.isEmpty, later.allSatisfy({ $0.step.stepClass == .read }) else { return nil }
-        let rest = later.isEmpty ? "" : ", and nothing else had to be changed"
+        let rest = later.isEmpty ? "" : ", and nothing else was changed"
         return outputs(of: PublishBackup.self).last.map { Achievement("backup \($0.id) saved" + rest) }
     }
 

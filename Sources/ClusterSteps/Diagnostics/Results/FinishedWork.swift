@@ -19,10 +19,13 @@ package struct FinishedWork {
     let entries: [Entry]
     /// The steps that have neither ended well nor been skipped.
     let unfinished: [PlannedStep]
+    /// Those of `unfinished` that may have changed their host: they have failed, or their outcome is unknown.
+    let attempted: [PlannedStep]
     let cluster: Cluster
 
-    package init(_ entries: [Entry], unfinished: [PlannedStep], in cluster: Cluster) {
+    package init(_ entries: [Entry], unfinished: [PlannedStep], attempted: [PlannedStep] = [], in cluster: Cluster) {
         self.cluster = cluster
+        self.attempted = attempted
         self.entries = entries
         self.unfinished = unfinished.filter { !$0.decision.isNothingToDo }
     }

@@ -47,7 +47,7 @@ struct ReportRehearsal: RepeatableStep {
         let outage = Duration.seconds((Self.fixedOutage + etcd + apiServer).components.seconds)
         var note = StepNote(
             "backup \(manifest.id) can be restored; that would lose \(loss), with an outage of about \(outage.brief)"
-                + (rebuild.map { "; \($0.why)" } ?? "")
+                + (rebuild.map { "; \($0.why)" } ?? "") + unchecked.map { "; not checked: \($0)" }.joined()
         )
         note.details =
             [
@@ -58,7 +58,7 @@ struct ReportRehearsal: RepeatableStep {
             + tests.filter { $0.resources > 0 }.map {
                 "\($0.summary), with the keys of \($0.master)\(isLevel4 ? " (level 4)" : " as a restore would leave them")"
             }
-            + (unchecked + tests.unchecked).map { "not checked: \($0)" }
+            + tests.unchecked.map { "not checked: \($0)" }
             + (try context.outputs(of: PrepareEtcdData.self)).map {
                 "\($0.host): its data arrived whole (\(byteCount($0.output.database.bytes))), and was removed again"
             } + [

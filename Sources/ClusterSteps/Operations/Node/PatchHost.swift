@@ -85,6 +85,7 @@ struct PatchHost: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
+        let pending = try await context.facts.read(PendingPatches(), on: context.target.name)
         let outcome = try await context.guardedOutcome(
             RemoteCommand(Script.patchHost),
             deadline: .minutes(60),
@@ -96,6 +97,11 @@ struct PatchHost: RepeatableStep {
                 PackageManager.complaint(about: outcome)
             )
         }
-        return StepNote()
+        let left = pending.withheld + pending.blocked
+        guard !left.isEmpty else { return StepNote() }
+        // Without the host's name, hosts that lack the same updates share one note.
+        return StepNote(
+            "updates that are not installed: \(left.listed); rollbook plan host-maintenance names the hosts and the reasons"
+        )
     }
 }

@@ -91,6 +91,14 @@ struct ResetNode: RepeatableStep {
             paths.command(Script.resetNode, [paths.etcdData, context.run.text, "all"] + unit),
             deadline: .minutes(20)
         ).text
-        return StepNote((printed.lines + ["remove \(context.target.name) from the inventory"]).listed)
+        let host = try context.target.requiredHost
+        return StepNote((printed.lines + ["remove \(host.name) from \(host.nodeEntriesOfInventory)"]).listed)
+    }
+}
+
+extension Host {
+    /// Where the operator must remove a node that has left; a load balancer on it goes on running, and may have the VIP.
+    var nodeEntriesOfInventory: String {
+        has(.loadBalancer) ? "the inventory's masters and workers, but keep it as a load balancer" : "the inventory"
     }
 }

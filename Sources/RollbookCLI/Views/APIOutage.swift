@@ -29,7 +29,7 @@ struct APIOutage {
         let starts = attempts.filter { $0.kind == role.starting && $0.begin.number > stop.number }
         guard var end = starts.map(\.end).min(by: { $0.number < $1.number }) else { return nil }
         if attempts.contains(where: { $0.kind == role.closing }) {
-            // These steps let clients in at their beginning, and then wait for HAProxy's checks and its slow start.
+            // These steps let clients in after a short check. Their end comes much later if HAProxy has a slow start.
             let opening = attempts.first { role.opening.contains($0.kind) && $0.begin.number > end.number }
             guard let opening else { return nil }
             end = opening.begin

@@ -76,7 +76,8 @@ extension StepContext {
     /// What the cluster serves through another master's API server, read before this master is taken out or put back.
     func served(besides master: Host) async throws -> ServedCluster {
         let facts = freshFacts()
-        for other in target.cluster.hosts(in: .master) where other.name != master.name {
+        // In a restore, clients would stay blocked while Rollbook waits for a master that is switched off.
+        for other in target.present(target.cluster.hosts(in: .master)) where other.name != master.name {
             let look = await facts.look(at: APIServerReadiness(of: other, in: target.cluster), on: other.name)
             guard case .seen(let answer) = look, answer.isReady else { continue }
             var served = ServedCluster(by: [answer])

@@ -65,6 +65,7 @@ struct PendingPatchesShellTests {
         try tree.program("crictl", "exit 0")
         let run = try await tree.run(RemoteCommand(Script.patchHost))
         #expect(run.exitCode == 0 && run.text.hasSuffix(" install base kernel\n"), "\(run.text)")
+        #expect(PatchHost.updatesLeft(in: run.text) == (found.blocked + found.withheld).sorted())
     }
 
     @Test(

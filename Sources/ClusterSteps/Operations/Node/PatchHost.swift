@@ -85,7 +85,6 @@ struct PatchHost: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let pending = try await context.facts.read(PendingPatches(), on: context.target.name)
         let outcome = try await context.guardedOutcome(
             RemoteCommand(Script.patchHost),
             deadline: .minutes(60),
@@ -97,11 +96,17 @@ struct PatchHost: RepeatableStep {
                 PackageManager.complaint(about: outcome)
             )
         }
-        let left = pending.withheld + pending.blocked
+        let left = Self.updatesLeft(in: outcome.text)
         guard !left.isEmpty else { return StepNote() }
         // Without the host's name, hosts that lack the same updates share one note.
         return StepNote(
             "updates that are not installed: \(left.listed); rollbook plan host-maintenance names the hosts and the reasons"
         )
+    }
+
+    /// The updates that the script has withheld or found blocked, as `NAME VERSION`.
+    static func updatesLeft(in output: String) -> [String] {
+        let mark = "[not installed] "
+        return output.lines.filter { $0.hasPrefix(mark) }.map { String($0.dropFirst(mark.count)) }
     }
 }

@@ -7,8 +7,10 @@ export LC_ALL=C
 finish_interrupted || exit 1
 # dnf needs -y to accept the key of a repository's index; apt-cache refuses that option.
 if [ "$package_manager" = dnf ]; then set -- -y; else set --; fi
-names=$(patches "$@") || exit 1
-names=$(printf '%s\n' "$names" | awk 'NF == 2 { print $1 }')
+updates=$(patches "$@") || exit 1
+# PatchHost reads these lines. They come first, because only the beginning of a long output is kept.
+printf '%s\n' "$updates" | awk 'NF == 3 { print "[not installed]", $1, $2 }'
+names=$(printf '%s\n' "$updates" | awk 'NF == 2 { print $1 }')
 [ -n "$names" ] || exit 0
 had_runtime=no
 if runtime_answers; then had_runtime=yes; fi

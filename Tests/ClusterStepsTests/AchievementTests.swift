@@ -131,7 +131,7 @@ struct AchievementTests {
 
     @Test(
         "no part of a rotation of etcd's CA is taken for a renewal",
-        arguments: [("accept", "a rotation of etcd's CA has begun"), ("clear", "etcd's CA replaced on etcd1")]
+        arguments: [("accept", "a rotation of etcd's CA has started"), ("clear", "etcd's CA replaced on etcd1")]
     )
     func etcdRotation(phase: String, text: String) throws {
         let rotated = try entry(RotateEtcdAuthority.kind, on: "etcd1", ["phase": .string(phase)])

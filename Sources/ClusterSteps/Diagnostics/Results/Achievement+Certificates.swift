@@ -24,7 +24,7 @@ extension FinishedWork {
             inPhase("drop").hosts("member", of: RotateEtcdAuthority.kind)
             ?? inPhase("clear").hosts("member", of: RotateEtcdAuthority.kind)
         if let members { return Achievement("etcd's CA replaced on \(members)") }
-        return entries(of: RotateEtcdAuthority.kind).isEmpty ? nil : Achievement("a rotation of etcd's CA has begun")
+        return entries(of: RotateEtcdAuthority.kind).isEmpty ? nil : Achievement("a rotation of etcd's CA has started")
     }
 
     var certificates: Achievement? {

@@ -30,7 +30,7 @@ struct APIOutageTests {
         }
 
         var outage: Duration? { APIOutage(journal.records, journal.state, kinds: kinds)?.duration }
-        var isUpperLimit: Bool? { APIOutage(journal.records, journal.state, kinds: kinds)?.isUpperLimit }
+        var isUpperBound: Bool? { APIOutage(journal.records, journal.state, kinds: kinds)?.isUpperBound }
 
         func resume(after seconds: Int) throws {
             time.advance(by: .seconds(seconds))
@@ -75,7 +75,7 @@ struct APIOutageTests {
         try run.resume(after: 600)
         try run.step("loadBalancer.open", on: "lb1", seconds: 1)
         #expect(run.outage == .seconds(21))
-        #expect(run.isUpperLimit == false)
+        #expect(run.isUpperBound == false)
     }
 
     @Test("behind a load balancer that could not be closed, it ends with the first start")
@@ -116,7 +116,7 @@ struct APIOutageTests {
         try run.resume(after: 600)
         try run.step("loadBalancer.enable-backend", on: "master1", seconds: 3)
         #expect(run.outage == .seconds(801))
-        #expect(run.isUpperLimit == true)
+        #expect(run.isUpperBound == true)
     }
 
     @Test("a rebuild starts an API that it has not stopped")

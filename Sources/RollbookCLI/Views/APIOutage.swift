@@ -15,7 +15,7 @@ struct APIOutage {
 
     let duration: Duration
     /// Whether the run was resumed meanwhile; its journal cannot tell whether clients were served while it was held.
-    let isUpperLimit: Bool
+    let isUpperBound: Bool
 
     /// Nil if the run has not stopped the API, or has not given it back yet.
     init?(_ records: [JournalRecord], _ state: RunState, kinds: [StepID: String]) {
@@ -38,7 +38,7 @@ struct APIOutage {
         let byClock = Duration.milliseconds(end.time.milliseconds - stop.time.milliseconds)
         duration = max(.zero, end.boot == stop.boot ? end.uptime - stop.uptime : byClock)
         let span = stop.number...end.number
-        isUpperLimit = records.contains { if case .runResumed = $0.event { span.contains($0.number) } else { false } }
+        isUpperBound = records.contains { if case .runResumed = $0.event { span.contains($0.number) } else { false } }
     }
 
     /// The newest attempt of each step in `kinds`, in the order in which they began.

@@ -17,7 +17,7 @@ struct RunDetails {
     private var state: RunState { recorded.state }
     private var clients: ClientExperience { ClientExperience(plan, state, records: recorded.records) }
 
-    var times: RunTimes { RunTimes(recorded.records, kinds: Dictionary(plan.steps.map { ($0.id, $0.kind) }) { $1 }) }
+    var times: RunTimes { RunTimes(recorded.records, kinds: plan.kindsOfSteps) }
 
     var text: String {
         var lines = [

@@ -88,9 +88,8 @@ struct RunSummary {
     }
 
     private var outage: String? {
-        let kinds = Dictionary(plan.steps.map { ($0.id, $0.kind) }) { first, _ in first }
-        guard let outage = APIOutage(recorded.records, recorded.state, kinds: kinds) else { return nil }
-        return "the run kept the API stopped for \(outage.isUpperLimit ? "up to " : "")\(outage.duration.brief)"
+        guard let outage = APIOutage(recorded.records, recorded.state, kinds: plan.kindsOfSteps) else { return nil }
+        return "the run kept the API stopped for \(outage.isUpperBound ? "at most " : "")\(outage.duration.brief)"
     }
 
     private var requests: String? {

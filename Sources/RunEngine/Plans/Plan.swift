@@ -90,6 +90,8 @@ package struct Plan: Sendable, Hashable, Codable {
 
     package func steps(ofStage index: Int) -> [PlannedStep] { steps.filter { $0.stage == index } }
 
+    package var kindsOfSteps: [StepID: String] { Dictionary(steps.map { ($0.id, $0.kind) }) { first, _ in first } }
+
     /// Reasons why this plan must not be executed: closed gates, and blocked steps in stages where a failure stops the run.
     ///
     /// The whole plan is refused if any host's identity is in doubt, or if no host can be read.

@@ -322,7 +322,7 @@ extension LabSuite {
             let hit = try await drill.controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
                 killedIn: .eachKind,
-                saying: "the run kept the API stopped for up to "
+                saying: "the run kept the API stopped for at most "
             )
             let outage = [
                 "loadBalancer.close", "controlplane.park", "etcd.park", "etcd.set-aside", "etcd.restore-data",
@@ -339,9 +339,13 @@ extension LabSuite {
             let backup = try await drill.controller.backup().id
             let before = try await drill.memberIDs()
             let unsaid = try await drill.process("etcd-restore", "backup=\(backup)").run()
-            #expect(unsaid.code == 4 && unsaid.errors.contains("its cluster's name was not typed"), "\(unsaid)")
+            #expect(unsaid.code == 4 && unsaid.errors.contains("the cluster's name was not typed"), "\(unsaid)")
             let wrong = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=prod").run()
             #expect(wrong.code == 4 && wrong.errors.contains("--confirm lab"), "\(wrong)")
+            #expect(
+                wrong.errors.contains("you confirmed prod, but the inventory is that of the cluster lab"),
+                "\(wrong)"
+            )
             let none = try await drill.process("etcd-restore", "backup=20200101T000000Z-00000000", "confirm=lab").run()
             #expect(none.code != 0 && none.errors.contains("20200101T000000Z-00000000"), "\(none)")
             let garbage = try await drill.process("etcd-restore", "backup=yesterday", "confirm=lab").run()

@@ -211,13 +211,12 @@ struct OpenRebuild: ConsequentialStep {
     }
 
     func perform(_ context: StepContext) async throws -> OpenRestore.Output {
-        guard confirm == context.cluster.id.text else {
-            throw OperatorMessage.refusal(
-                "a rebuild loses all \(keepsEtcd ? "changes to the masters' files" : "that was written") since the backup, "
-                    + "and the cluster's name was not typed",
-                next: "add --confirm \(context.cluster.id)"
-            )
-        }
+        try context.cluster.requireConfirmed(
+            by: confirm,
+            loss:
+                "a rebuild loses all \(keepsEtcd ? "changes to the masters' files" : "that was written") since the backup",
+            next: "repeat the command with --confirm \(context.cluster.id)"
+        )
         let facts = await context.freshFacts(readingAhead: self.facts(on: context.target))
         let plane = try await requireFit(facts, context.target).plane
         let changes = try changes(facts, context.target)

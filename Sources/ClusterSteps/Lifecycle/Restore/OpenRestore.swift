@@ -180,11 +180,10 @@ struct OpenRestore: Step {
     func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
         let lost = LostHosts(context.target, in: runbook)
-        guard rehearsal || confirm == cluster.id.text else {
-            throw OperatorMessage(
-                .refused,
-                "a restore replaces all that etcd holds, and its cluster's name was not typed",
-                state: "Nothing was changed",
+        if !rehearsal {
+            try cluster.requireConfirmed(
+                by: confirm ?? "",
+                loss: "a restore replaces all that etcd holds",
                 next: lost.command(backup)
             )
         }

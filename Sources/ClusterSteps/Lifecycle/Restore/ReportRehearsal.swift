@@ -86,7 +86,10 @@ struct ReportRehearsal: RepeatableStep {
             // A restore does not need the tools that level 4 needs, so this is not a failure.
             return ([], false, ["level 4: \(lack.message.event)"])
         }
-        guard let failure = result.tests.failure(of: id) else { return (result.tests, result.isLevel4, []) }
+        guard let failure = result.tests.failure(of: id) else {
+            // An API server that needs a KMS for its start has read nothing.
+            return (result.tests, result.isLevel4, result.tests.filter { $0.resources == 0 }.unchecked)
+        }
         guard !result.isLevel4 else { throw failure }
         throw OperatorMessage(
             .integrity,

@@ -41,6 +41,9 @@ package struct ReadTest: Sendable, Hashable {
         if case .lost(let path) = settings.keys {
             test.findings.append("the backup lacks \(path), which has the encryption keys")
         }
+        // The API server can start without reading Secrets, but may need any other resource.
+        let needed = (settings.encryption?.resourcesOfKMS ?? []).filter { $0 != "secrets" }
+        let lackOfKMS = "level 4: the API server does not start without the KMS that encrypts \(needed.listed)"
         let server: OfflineAPIServer
         let served: ServedResources
         do {
@@ -49,15 +52,11 @@ package struct ReadTest: Sendable, Hashable {
             test.start = backup.room.time.uptime - startedAt
             served = try await ServedResources(of: server)
         } catch let failure as OperatorMessage {
-            // The API server can start without reading Secrets, but may need any other resource.
-            let needed = (settings.encryption?.resourcesOfKMS ?? []).filter { $0 != "secrets" }
-            if needed.isEmpty {
-                test.findings.append(failure.event)
-            } else {
-                test.unchecked.append(
-                    "level 4: the API server does not start without the KMS that encrypts \(needed.listed)"
-                )
-            }
+            if needed.isEmpty { test.findings.append(failure.event) } else { test.unchecked.append(lackOfKMS) }
+            return test
+        } catch BackupError.deadline where !needed.isEmpty {
+            // For some resources, such as CRDs, it waits forever instead of exiting.
+            test.unchecked.append(lackOfKMS)
             return test
         }
         var listings: [ServedResource: Listing] = [:]

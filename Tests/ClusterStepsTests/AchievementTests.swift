@@ -152,6 +152,14 @@ struct AchievementTests {
         #expect(notes.map { $0.hasPrefix("not renewed on master1: ") } == (isAuthorityEnding ? [true] : []), "\(notes)")
     }
 
+    @Test("a renewal that an earlier release has stored, without a note, keeps its result")
+    func releasedRenewal() throws {
+        let stored = Data(#"{"copies":[],"firstEnd":"2028-01-08T09:00:00.000Z"}"#.utf8)
+        let renewed = try entry(RenewCertificates.kind, output: JSONDecoder().decode(JSONValue.self, from: stored))
+        let text = "certificates of 1 master renewed, the first of them expires on 2028-01-08"
+        #expect(try achievement(of: [renewed]).text == text)
+    }
+
     @Test("a removed node that is also a load balancer stays in the inventory")
     func removalOfBalancer() throws {
         let name = try #require(HostName("master1"))

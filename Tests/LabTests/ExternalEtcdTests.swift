@@ -157,6 +157,23 @@ extension LabSuite {
             try await new.controller.waitUntilWell()
         }
 
+        @Test("an interrupted rotation says that it has started, and a new run continues it after it was abandoned")
+        func abandonedRotation() async throws {
+            let new = try await cluster()
+            let hosts = NewCluster.members + masters
+            let authority = try await digests(of: "etcd/ca.crt", on: hosts)
+            let held = try await new.controller.run(
+                ["etcd-ca-rotate"],
+                interruptedAt: "certificates.etcd-client begins"
+            )
+            #expect(held.contains("so far a rotation of etcd's CA has started"), "\(held)")
+            try await new.controller.abandonLast()
+            try await new.controller.run(["etcd-ca-rotate"], saying: "etcd's CA replaced on 3 members")
+            let now = try await digests(of: "etcd/ca.crt", on: hosts)
+            #expect(now.count == 1 && now != authority)
+            try await new.controller.waitUntilWell()
+        }
+
         @Test("a reinstalled host takes its member's place, also at another address; a living one is refused")
         func replaced() async throws {
             let new = try await cluster()

@@ -92,7 +92,10 @@ extension LabSuite {
             try await lab.play("expire.sh", on: ["master3"], lab.shell("master3", "cat /etc/kubernetes/pki/ca.key"), "")
             try await lab.play("external-authority.sh", on: ["master3"], "away")
             try await controller.run(["certificates-recover"], code: 4, saying: "certificates-request")
-            try await controller.run(["certificates-request", "folder=out"])
+            try await controller.run(
+                ["certificates-request", "folder=out"],
+                saying: "use certificates-recover instead"
+            )
             try await controller.signRequests()
             try await controller.run(["certificates-recover", "folder=out"])
             try await controller.expectIdle("certificates-recover")

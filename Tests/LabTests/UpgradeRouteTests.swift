@@ -89,6 +89,7 @@ extension LabSuite {
                     print(answer.errors + answer.output)
                     try #require(answer.code == 0, "\(answer)")
                     expect(answer, drains: UpgradeDrill.masters + ["worker1"], backups: 6)
+                    #expect(answer.output.contains("but the kubelet waits for a later minor version"), "\(answer)")
                 }
             }
             print("\(written) writes kept; \(watch.summary)")

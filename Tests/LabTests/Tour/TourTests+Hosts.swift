@@ -8,7 +8,7 @@ extension LabSuite.TourTests {
     @Test("preflight: a setting that would stop forwarding at the next boot is overridden")
     func preflight() async throws {
         try await lab.shell("worker1", "echo 'net.ipv4.ip_forward = 0' >/etc/sysctl.d/zz-hardening.conf")
-        try await run(["preflight", "--fix"])
+        try await run(["preflight", "--fix"], saying: "no check failed on ")
         let atBoot = "/usr/lib/systemd/systemd-sysctl --cat-config | grep '^net.ipv4.ip_forward' | tail -n 1"
         #expect(try await lab.shell("worker1", atBoot).hasSuffix("1\n"))
     }

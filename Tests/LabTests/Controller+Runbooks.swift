@@ -40,13 +40,13 @@ extension Controller {
         return await kills.kinds
     }
 
-    /// Presses Ctrl-C when a line has these words; returns the last line of the held run.
+    /// Presses Ctrl-C when a line has these words; returns the last line of the stopped run.
     func run(_ words: [String], interruptedAt moment: String) async throws -> String {
         let answer = try await longProcess(["run"] + Self.arguments(words) + ["--yes"]).run { running in
             try await running.line(with: moment, within: .seconds(900))
             try running.interrupt()
         }
-        try require(answer, code: 130, saying: " held on ")
+        try require(answer, code: 130, saying: " stopped on ")
         return String(try #require(answer.lines.last))
     }
 

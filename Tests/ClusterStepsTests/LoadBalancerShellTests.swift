@@ -133,6 +133,22 @@ struct LoadBalancerShellTests {
         #expect(section.servers.map(\.isChecked) == [true])
     }
 
+    @Test("a pod's HAProxy is read only if the host runs none of its own")
+    func haproxyOfPod() async throws {
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let place = folder.path
+        for name in ["ingress.cfg", "haproxy.cfg"] { try put("listen a\n", name) }
+        try put("haproxy\n", "processes/7/comm")
+        try put("haproxy\0-f\0\(place)/ingress.cfg\0", "processes/7/cmdline")
+        try put("", "processes/7/ns/pid")
+        let fact = LoadBalancerState(ClusterPaths())
+        #expect(try fact.parse(try await answer(fact)).haproxyOptions == "-f \(place)/ingress.cfg")
+
+        try put("haproxy\n", "processes/8/comm")
+        try put("haproxy\0-f\0\(place)/haproxy.cfg\0", "processes/8/cmdline")
+        #expect(try fact.parse(try await answer(fact)).haproxyOptions == "-f \(place)/haproxy.cfg")
+    }
+
     @Test(
         "a port of this machine where nobody listens refuses, every dial is told of, and no shell reads start files for it"
     )

@@ -91,9 +91,14 @@ extension LabSuite {
                 with: balancer + "# All hosts share"
             )
             try controller.write(inventory, to: "inventory.yaml")
-            // Otherwise a pod of the webhook, which is an HAProxy, would count as this host's load balancer.
-            try await lab.shell("worker2", "systemctl enable --now haproxy")
+            // A pod of the webhook is an HAProxy too, and must not be mistaken for the host's own.
+            try await lab.kubectl("-n sample scale deployment webhook --replicas 6")
+            try await lab.kubectl("--request-timeout 0 -n sample rollout status deployment webhook --timeout 2m")
+            try await lab.shell("worker2", "pgrep -x haproxy && systemctl enable --now haproxy")
             try await controller.run(["load-balancers-configure", "overwrite=true"])
+            let backup = try await controller.backup()
+            let manifest = text(of: "\(controller.sets)/\(backup.id)/manifest.json")
+            #expect(manifest.ranges(of: #/haproxy -c -f \\?/etc/#).count == 3, "\(manifest)")
             try await controller.run(["node-remove", "host=worker2"], saying: "but keep it as a load balancer")
 
             try controller.write(

@@ -1,5 +1,6 @@
 # Defines `balancing`, which prints a line for each such program: `haproxy host`, `keepalived container`; `ipvs host` is the kernel's own.
 . Basics/lines.sh
+. Components/LoadBalancer/program-processes.sh
 balancing() {
     local seen_balancing balancing_programs process program place
     seen_balancing=$eol
@@ -16,10 +17,4 @@ balancing() {
         done
     done
     [ ! -e /proc/net/ip_vs ] || ! grep -q '^TCP' /proc/net/ip_vs 2>/dev/null || echo 'ipvs host'
-}
-has_other_pids() {
-    local place
-    [ ! "$1/ns/pid" -ef /proc/self/ns/pid ] || return 1
-    [ ! -e "$1/ns/pid" ] || return 0
-    place=$(readlink "$1/ns/pid") && [ "$place" != "$(readlink /proc/self/ns/pid)" ]
 }

@@ -5,6 +5,7 @@
 . Components/LoadBalancer/balancing-process.sh
 . Components/LoadBalancer/balancer-includes.sh
 . Components/LoadBalancer/nginx-routing.sh
+. Components/LoadBalancer/program-processes.sh
 
 export LC_ALL=C
 { read -r me </proc/sys/kernel/hostname; } 2>/dev/null || me=$(uname -n)
@@ -83,15 +84,14 @@ echo '[configured]'
 [ -s "$3" ] && echo nginx
 echo '[units]'; print_unit_states haproxy keepalived nginx
 files=; root=
-for process in /proc/[0-9]*; do
-    if read -r name 2>/dev/null <"$process/comm" && [ "$name" = haproxy ]; then
-        # One in a container has files of its own there. systemd gives services mounts of their own, too, but the same root.
-        root=
-        [ -d "$process/root/" ] && [ ! "$process/root/" -ef / ] && root=$process/root
-        with_lines "$(tr '\0' '\n' <"$process/cmdline")" note_files
-        for file in $files; do [ -e "$file" ] || files=; done
-        [ -z "$files" ] || break
-    fi
+find_processes_of haproxy
+for process in ${own_processes:-$contained_processes}; do
+    # One in a container has files of its own there. systemd gives services mounts of their own, too, but the same root.
+    root=
+    [ -d "$process/root/" ] && [ ! "$process/root/" -ef / ] && root=$process/root
+    with_lines "$(tr '\0' '\n' <"$process/cmdline")" note_files
+    for file in $files; do [ -e "$file" ] || files=; done
+    [ -z "$files" ] || break
 done
 [ -n "$files" ] || root=
 if [ -z "$files" ] && [ -s "$1" ]; then
@@ -119,8 +119,8 @@ printf '[layout-haproxy]\n%s\n' "$proxy"
 printf '[layout-nginx]\n%s\n' "$streams"
 # The name that keepalived compares with `@NAME`: that of its option, else the host's.
 config_id=
-for process in /proc/[0-9]*; do
-    read -r name 2>/dev/null <"$process/comm" && [ "$name" = keepalived ] || continue
+find_processes_of keepalived
+for process in ${own_processes:-$contained_processes}; do
     with_lines "$(tr '\0' '\n' <"$process/cmdline")" note_config_id
 done
 printf '[layout-keepalived]\nid\t%s\n%s\n' "${config_id:-$me}" "$vrrp"

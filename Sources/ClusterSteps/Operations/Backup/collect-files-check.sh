@@ -2,6 +2,7 @@
 #
 # Output: `\1program code command`, then the command's output.
 . Components/LoadBalancer/haproxy-files.sh
+. Components/LoadBalancer/program-processes.sh
 check() {
     local said
     command -v "$1" >/dev/null 2>&1 || return 0
@@ -10,10 +11,11 @@ check() {
 }
 # FILE, for a HAProxy that does not run.
 check_haproxy() {
-    local files process program file
+    local files process file
     files=
-    for process in /proc/[0-9]*; do
-        read -r program 2>/dev/null <"$process/comm" && [ "$program" = haproxy ] || continue
+    # The paths of one in a container are not the host's.
+    find_processes_of haproxy
+    for process in $own_processes; do
         files=$(haproxy_files_of "${process##*/}")
         [ -z "$files" ] || break
     done

@@ -54,8 +54,8 @@ package struct ReadTest: Sendable, Hashable {
         } catch let failure as OperatorMessage {
             if needed.isEmpty { test.findings.append(failure.event) } else { test.unchecked.append(lackOfKMS) }
             return test
-        } catch BackupError.deadline where !needed.isEmpty {
-            // For some resources, such as CRDs, it waits forever instead of exiting.
+        } catch BackupError.deadline(let what, let limit) {
+            guard try await hasCRDsOfKMS(backup, settings) else { throw BackupError.deadline(what, limit: limit) }
             test.unchecked.append(lackOfKMS)
             return test
         }
@@ -70,6 +70,13 @@ package struct ReadTest: Sendable, Hashable {
         test.compare(listings, with: lasting, below: settings.root)
         if !served.aggregated.isEmpty { test.unchecked.append("\(served.aggregated.listed): served by other servers") }
         return test
+    }
+
+    /// An API server that cannot read its CRDs neither starts nor exits.
+    private static func hasCRDsOfKMS(_ backup: LiveBackup, _ settings: ArchivedAPIServer) async throws -> Bool {
+        guard let encryption = settings.encryption, !encryption.resourcesOfKMS.isEmpty else { return false }
+        let folder = settings.root + "apiextensions.k8s.io/customresourcedefinitions/"
+        return encryption.divide(try await backup.etcd.keys(in: folder, withValues: true)).ofKMS > 0
     }
 
     /// A list fails at its first unreadable object.

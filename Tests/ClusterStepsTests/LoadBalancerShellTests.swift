@@ -23,6 +23,7 @@ struct LoadBalancerShellTests {
             folder: folder.appending(path: "host").path,
             replacing: [
                 ("/proc/[0-9]*", "'\\''\(folder.path)'\\''/processes/[0-9]*"),
+                ("/etc/systemd/system", "\(folder.path)/units"),
                 ("me=${me%%.*}", "me=lb1"),
                 // As below sshd, with a start file that would keep each dial waiting.
                 ("export LC_ALL=C", "export LC_ALL=C HOME=\(folder.path) SSH_CLIENT=x SHLVL=0"),
@@ -133,7 +134,7 @@ struct LoadBalancerShellTests {
         #expect(section.servers.map(\.isChecked) == [true])
     }
 
-    @Test("a pod's HAProxy is read only if the host runs none of its own")
+    @Test("a pod's HAProxy is read only if the host has none of its own")
     func haproxyOfPod() async throws {
         defer { try? FileManager.default.removeItem(at: folder) }
         let place = folder.path
@@ -147,6 +148,44 @@ struct LoadBalancerShellTests {
         try put("haproxy\n", "processes/8/comm")
         try put("haproxy\0-f\0\(place)/haproxy.cfg\0", "processes/8/cmdline")
         #expect(try fact.parse(try await answer(fact)).haproxyOptions == "-f \(place)/haproxy.cfg")
+
+        try FileManager.default.removeItem(atPath: place + "/processes/8")
+        try put("", "units/multi-user.target.wants/haproxy.service")
+        var paths = ClusterPaths()
+        paths.haproxy = place + "/haproxy.cfg"
+        let whileDown = try fact.parse(try await answer(LoadBalancerState(paths)))
+        #expect(whileDown.haproxyOptions == "-f \(place)/haproxy.cfg")
+    }
+
+    @Test(
+        "a proxy in a container takes the place of a stopped unit only if that is not enabled",
+        arguments: [
+            ("haproxy failed enabled", "haproxy", false), ("haproxy failed enabled", "nginx", false),
+            ("nginx failed enabled", "nginx", false), ("nginx failed enabled", "haproxy", true),
+            ("haproxy inactive disabled", "haproxy", true),
+        ]
+    )
+    func proxyOfPod(unit: String, contained: String, isSubstitute: Bool) throws {
+        let text = """
+            [processes]
+            \(contained) container
+            [installed]
+            [configured]
+            [units]
+            \(unit)
+            [haproxy-options]
+            [backends]
+            [nonlocal]
+            0
+            [vrrp]
+            [end]
+
+            """
+        let state = try LoadBalancerState(ClusterPaths()).parse(
+            ProbeBatch.Answer(exitCode: 0, output: Array(text.utf8))
+        )
+        let host = try #require(Cluster.sample().hosts(in: .loadBalancer).first)
+        #expect((state.substitute(for: state.proxy, on: host) != nil) == isSubstitute)
     }
 
     @Test(

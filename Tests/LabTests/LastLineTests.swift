@@ -99,6 +99,11 @@ extension LabSuite {
             let backup = try await controller.backup()
             let manifest = text(of: "\(controller.sets)/\(backup.id)/manifest.json")
             #expect(manifest.ranges(of: #/haproxy -c -f \\?/etc/#).count == 3, "\(manifest)")
+            try await lab.shell("worker2", "systemctl stop haproxy")
+            let health = try await controller.rollbook("health")
+            #expect(health.code != 0 && health.output.contains(/worker2 +haproxy is not running/), "\(health)")
+            try await lab.shell("worker2", "systemctl start haproxy")
+            try await controller.waitUntilWell()
             try await controller.run(["node-remove", "host=worker2"], saying: "but keep it as a load balancer")
 
             try controller.write(

@@ -106,25 +106,37 @@ package struct LoadBalancerState: Fact {
         }
         let vrrp = layouts[Program.keepalived.rawValue] ?? ConfigurationLayout()
         let nginx = Self.nginxSections((try? output.lines("nginx-routing")) ?? [], layouts[Program.nginx.rawValue])
+        let units = Program.allCases.map { program in
+            let name = program.rawValue
+            return Unit(
+                program: program,
+                isInstalled: installed.contains(name),
+                isConfigured: configured.contains(name),
+                state: UnitState(states.first { $0.first == name } ?? []),
+                verdict: Self.verdict(try? output.lines(name))
+            )
+        }
+        let processes = (BalancingProcess.list(try? output.rows("processes")) ?? []).filter {
+            !Self.isApplication($0, beside: units)
+        }
         return Value(
-            units: Program.allCases.map { program in
-                let name = program.rawValue
-                return Unit(
-                    program: program,
-                    isInstalled: installed.contains(name),
-                    isConfigured: configured.contains(name),
-                    state: UnitState(states.first { $0.first == name } ?? []),
-                    verdict: Self.verdict(try? output.lines(name))
-                )
-            },
+            units: units,
             haproxyOptions: try output.rows("haproxy-options").first?.joined(separator: " ") ?? "",
             backends: HAProxyBackends(try output.lines("backends")),
             nginxSections: nginx.isEmpty ? nil : nginx,
             vrrp: KeepalivedConfiguration(vrrp.lines(of: Self.files(try output.lines("vrrp")))),
             bindsForeignAddresses: try output.line("nonlocal") == "1",
-            processes: BalancingProcess.list(try? output.rows("processes")),
+            processes: processes.isEmpty ? nil : processes,
             layouts: layouts.isEmpty ? nil : layouts
         )
+    }
+
+    /// Whether a proxy belongs to a pod such as an ingress controller, which must not hide that the host's own proxy is down.
+    ///
+    /// An enabled nginx may be a web server, so it says nothing about other programs.
+    private static func isApplication(_ process: BalancingProcess, beside units: [Unit]) -> Bool {
+        guard process.isContained, !process.movesVIP else { return false }
+        return units.contains { $0.state.isEnabled && ($0.program == .haproxy || $0.program.rawValue == process.name) }
     }
 
     /// Read as the steps that edit these files read them.

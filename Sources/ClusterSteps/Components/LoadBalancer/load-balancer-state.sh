@@ -85,6 +85,8 @@ echo '[configured]'
 echo '[units]'; print_unit_states haproxy keepalived nginx
 files=; root=
 find_processes_of haproxy
+# The host's own HAProxy is its load balancer also while it is down.
+if is_on_disk enabled haproxy; then contained_processes=; fi
 for process in ${own_processes:-$contained_processes}; do
     # One in a container has files of its own there. systemd gives services mounts of their own, too, but the same root.
     root=

@@ -4,52 +4,42 @@
 #   ask_haproxy COMMAND           prints the answer
 #
 # `held_servers` has a note for each server that a run took out of service, named `BACKEND,SERVER`.
-# Sets: LC_ALL contained_haproxy_pids haproxy_client haproxy_pids haproxy_problem haproxy_root haproxy_socket haproxy_workers
-# Sets: held_servers stats_sockets
+# Sets: LC_ALL haproxy_client haproxy_problem haproxy_root haproxy_socket haproxy_workers held_servers stats_sockets
 . Components/LoadBalancer/haproxy-files.sh
+. Components/LoadBalancer/program-processes.sh
 held_servers=/var/lib/rollbook-host/held
 
 find_haproxy() {
-    local files pid
     export LC_ALL=C
-    find_haproxy_processes
+    find_processes_of haproxy
+    count_haproxy_workers
     haproxy_root=
-    if [ -n "$haproxy_pids" ] || ! find_socket_in_container; then
-        files=
-        for pid in $haproxy_pids; do
-            [ -n "$files" ] || files=$(haproxy_files_of "$pid")
-        done
-        find_haproxy_socket "${files:-$1}"
+    if [ -n "$own_processes" ] || ! find_socket_in_container; then
+        find_own_socket "$1"
     fi
     find_haproxy_client
     haproxy_problem=$(problem_of_haproxy)
 }
-find_haproxy_processes() {
-    local process program pid parent
-    haproxy_pids=
-    contained_haproxy_pids=
-    for process in /proc/[0-9]*; do
-        read -r program 2>/dev/null <"$process/comm" && [ "$program" = haproxy ] || continue
-        if [ "$process/ns/pid" -ef /proc/self/ns/pid ] || [ "$(readlink "$process/ns/pid")" = "$(readlink /proc/self/ns/pid)" ]; then
-            haproxy_pids="$haproxy_pids ${process##*/}"
-        else
-            contained_haproxy_pids="$contained_haproxy_pids ${process##*/}"
-        fi
-    done
+count_haproxy_workers() {
+    local process parent
     haproxy_workers=0
-    for pid in $haproxy_pids; do
-        read -r _ _ _ parent _ 2>/dev/null <"/proc/$pid/stat" || continue
-        case "$haproxy_pids " in *" $parent "*) haproxy_workers=$((haproxy_workers + 1)) ;; esac
+    for process in $own_processes; do
+        read -r _ _ _ parent _ 2>/dev/null <"$process/stat" || continue
+        case "$own_processes " in *"/$parent "*) haproxy_workers=$((haproxy_workers + 1)) ;; esac
     done
 }
+# FILE, for a HAProxy that does not run.
+find_own_socket() {
+    local files
+    files=$(files_of_own_haproxy)
+    find_haproxy_socket "${files:-$1}"
+}
 find_socket_in_container() {
-    local pid
-    for pid in $contained_haproxy_pids; do
-        haproxy_root=/proc/$pid/root
-        find_haproxy_socket "$(haproxy_files_of "$pid")"
-        [ -e "$haproxy_socket" ] || continue
-        haproxy_pids=" $pid"
-        return 0
+    local process
+    for process in $contained_processes; do
+        haproxy_root=$process/root
+        find_haproxy_socket "$(haproxy_files_of "$process")"
+        [ ! -e "$haproxy_socket" ] || return 0
     done
     haproxy_root=
     return 1
@@ -77,8 +67,8 @@ find_haproxy_client() {
     fi
 }
 problem_of_haproxy() {
-    if [ -z "$haproxy_pids" ]; then
-        if [ -n "$contained_haproxy_pids" ]; then echo container
+    if [ -z "$own_processes" ] && [ -z "$haproxy_root" ]; then
+        if [ -n "$contained_processes" ]; then echo container
         elif command -v haproxy >/dev/null 2>&1; then echo stopped
         elif command -v nginx >/dev/null 2>&1; then echo nginx
         else echo absent

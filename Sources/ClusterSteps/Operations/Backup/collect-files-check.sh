@@ -11,14 +11,9 @@ check() {
 }
 # FILE, for a HAProxy that does not run.
 check_haproxy() {
-    local files process file
-    files=
-    # The paths of one in a container are not the host's.
+    local files file
     find_processes_of haproxy
-    for process in $own_processes; do
-        files=$(haproxy_files_of "${process##*/}")
-        [ -z "$files" ] || break
-    done
+    files=$(files_of_own_haproxy)
     if [ -z "$files" ] && [ -e "$1" ]; then files=$1; fi
     set --
     for file in $files; do set -- "$@" -f "$file"; done

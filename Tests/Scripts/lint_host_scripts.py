@@ -15,6 +15,8 @@ from shell_file import INCLUDE, NAME, Scope, ShellFile
 UNUSED, UNASSIGNED = "SC2034", "SC2154"
 # Nearly every library reads these of lines.sh.
 COMMON = {"eol", "tab", "picked"}
+# Every other command with an underscore is a function.
+PROGRAMS = {"apparmor_parser"}
 
 
 @dataclass(frozen=True, order=True)
@@ -53,6 +55,17 @@ class Script:
                     text = f"{function.name} is also defined in {first[function.name]}, and {self.path} has both"
                     yield Finding(file.path, function.lines.start, text)
                 first[function.name] = file.path
+
+    def missing_functions(self) -> Iterator[Finding]:
+        """shellcheck takes every unknown command for a program."""
+        defined = {function.name for file in self.files for function in file.functions}
+        uncalled = self.uncalled_functions()
+        for file in self.files:
+            for scope in [file.outside, *file.functions]:
+                missing = {name for name in scope.commands if "_" in name} - defined - PROGRAMS
+                if missing and scope not in uncalled:
+                    text = f"{self.path} does not define {', '.join(sorted(missing))}"
+                    yield Finding(file.path, max(1, scope.lines.start), text)
 
     def uncalled_functions(self) -> list[Scope]:
         left = [function for file in self.files for function in file.functions]
@@ -120,6 +133,7 @@ def check(texts: dict[str, str]) -> list[Finding]:
     findings = set(shellcheck(scripts))
     for script in scripts:
         findings.update(script.functions_defined_twice())
+        findings.update(script.missing_functions())
     for path, file in files.items():
         findings.update(check_header(file, path in libraries))
     for path in libraries:

@@ -19,6 +19,7 @@ class Scope:
     name: str
     lines: range
     words: set[str] = field(default_factory=set)
+    commands: set[str] = field(default_factory=set)
     read: set[str] = field(default_factory=set)
     local: set[str] = field(default_factory=set)
     assigned: set[str] = field(default_factory=set)
@@ -92,6 +93,7 @@ class ShellFile:
             scope.read.update(each["Value"] for each in nodes_in(node) if each.get("Type") == "Lit")
         elif kind == "CallExpr":
             scope.words.update(words_of(node))
+            scope.commands.update(commands_of(node))
         for child in node.values():
             self._walk(child, scope, in_subshell)
 
@@ -105,6 +107,13 @@ def words_of(call: Node) -> list[str]:
     """The words of a command that are plain names."""
     parts = [word["Parts"] for word in call.get("Args", [])]
     return [part[0]["Value"] for part in parts if len(part) == 1 and NAME.fullmatch(part[0].get("Value", ""))]
+
+
+def commands_of(call: Node) -> list[str]:
+    """What a command runs: its first word, and the command that `within SECONDS` repeats."""
+    arguments = call.get("Args", [])
+    first = words_of({"Args": arguments[:1]})
+    return first + words_of({"Args": arguments[2:3]}) if first == ["within"] else first
 
 
 def assigned_by(node: Node) -> list[str]:

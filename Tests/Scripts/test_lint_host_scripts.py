@@ -33,6 +33,10 @@ class LintTests(unittest.TestCase):
     def test_function_defined_twice(self) -> None:
         self.assertIn("greet is also defined in A/script.sh", findings(script="greet() { :; }\n" + SCRIPT))
 
+    def test_missing_function(self) -> None:
+        for line in ["say_goodbye", 'echo "$(say_goodbye)"', "within 5 say_goodbye"]:
+            self.assertIn("A/script.sh does not define say_goodbye", findings(script=f"{SCRIPT}{line}\n"), line)
+
     def test_variable_that_is_not_local(self) -> None:
         self.assertIn("it sets `word`", findings(library=LIBRARY.replace("    local word\n", "")))
 

@@ -4,6 +4,7 @@
 #   ask_haproxy COMMAND           prints the answer
 #
 # `held_servers` has a note for each server that a run took out of service, named `BACKEND,SERVER`.
+# Reads: contained_processes own_processes
 # Sets: LC_ALL haproxy_client haproxy_problem haproxy_root haproxy_socket haproxy_workers held_servers stats_sockets
 . Components/LoadBalancer/haproxy-files.sh
 . Components/LoadBalancer/program-processes.sh

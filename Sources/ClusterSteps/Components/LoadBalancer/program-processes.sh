@@ -10,7 +10,8 @@ find_processes_of() {
         { read -r program <"$process/comm"; } 2>/dev/null && [ "$program" = "$1" ] || continue
         if has_other_pids "$process"; then
             contained_processes="$contained_processes $process"
-        else
+        # One that has just ended has no namespace either.
+        elif [ -d "$process" ]; then
             own_processes="$own_processes $process"
         fi
     done

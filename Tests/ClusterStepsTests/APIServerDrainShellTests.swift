@@ -60,10 +60,12 @@ struct APIServerDrainShellTests {
         try manifest("kube-apiserver", "--advertise-address=10.0.0.2", "--etcd-servers=\(etcd)\(more)")
     }
 
-    private func events(ofRestarting component: String) async throws -> String {
+    private func events(ofRestarting component: String, warning: String? = nil) async throws -> String {
         defer { tree.remove() }
         let answer = try await tree.run(StaticPodRestart.command(component, in: tree.root + "/etc/kubernetes"))
         #expect(answer.exitCode == 0, "\(answer)")
+        let warnings = answer.errorOutput.text.lines.filter { $0.hasPrefix("step warning: ") }
+        #expect(warnings.map { $0.contains(warning ?? "") } == (warning == nil ? [] : [true]), "\(answer)")
         return try String(contentsOfFile: tree.root + "/events", encoding: .utf8).split(separator: "\n").joined(
             separator: ", "
         )
@@ -73,6 +75,39 @@ struct APIServerDrainShellTests {
     func drained() async throws {
         try tree.write("/repaired", "")
         #expect(try await events(ofRestarting: "kube-apiserver") == "removed, removed, -TERM 100, new kube-apiserver")
+    }
+
+    @Test("one failed request does not end the drain", arguments: 1...3)
+    func failsOnce(request: Int) async throws {
+        try tree.program(
+            "kubectl",
+            """
+            case $* in
+            *' get '*) echo >>@/requests; [ "$(wc -l <@/requests)" != \(request) ] && cat @/slice ;;
+            *'"/endpoints/1"'*) echo removed >>@/events; sed -i 2d @/slice ;;
+            esac
+            """
+        )
+        #expect(try await events(ofRestarting: "kube-apiserver") == "removed, -TERM 100, new kube-apiserver")
+    }
+
+    @Test("if it is never seen to leave the Service, it still stops before its only etcd, with a warning")
+    func staysInService() async throws {
+        try tree.program("kubectl", "case $* in *' get '*) cat @/slice ;; esac")
+        let events = try await events(ofRestarting: "etcd", warning: "was not seen to leave its EndpointSlice")
+        #expect(events == "-TERM 100, new etcd, new kube-apiserver")
+    }
+
+    @Test("it gets no second signal if the kubelet has closed its port during the drain")
+    func closedMeanwhile() async throws {
+        try tree.program("kubectl", "case $* in *' get '*) cat @/slice ;; *) : >@/proc/net/tcp6 ;; esac")
+        #expect(try await events(ofRestarting: "kube-apiserver") == "new kube-apiserver")
+    }
+
+    @Test("the only API server gets no signal, even if it stops answering")
+    func aloneAndSilent() async throws {
+        try tree.program("kubectl", "[ ! -e @/answered ] && : >@/answered && echo 10.0.0.2")
+        #expect(try await events(ofRestarting: "kube-apiserver") == "new kube-apiserver")
     }
 
     @Test("it stops before its only etcd, and starts after it")
@@ -169,6 +204,7 @@ struct APIServerDrainShellTests {
         )
         let events = try String(contentsOfFile: tree.root + "/events", encoding: .utf8)
         #expect(events == "-STOP 50 51\n" + (isLate ? "" : "removed\n-TERM 100\n") + "-CONT 50 51\n", "\(answer)")
+        #expect(answer.errorOutput.text.contains("because kubeadm was paused too late") == isLate, "\(answer)")
     }
 
     @Test(
@@ -207,6 +243,7 @@ struct APIServerDrainShellTests {
         case .ownEndpoints: try apiServer(more: "\n    - --endpoint-reconciler-type=none")
         case .hook: try apiServer(more: "\n    lifecycle: { preStop: { sleep: { seconds: 9 } } }")
         }
-        #expect(try await events(ofRestarting: "kube-apiserver") == "new kube-apiserver")
+        let warning = obstacle == .noAnswer ? "was not drained, because kubectl could not read" : nil
+        #expect(try await events(ofRestarting: "kube-apiserver", warning: warning) == "new kube-apiserver")
     }
 }

@@ -1,9 +1,11 @@
 import ClusterModel
 import Journal
-import RunEngine
+import RemoteShell
 import Synchronization
 import TestSupport
 import Testing
+
+@testable import RunEngine
 
 @Suite("Guarded operations")
 struct GuardedOperationTests {
@@ -116,6 +118,28 @@ struct GuardedOperationTests {
         }
         #expect(ending.exitCode == .done)
         #expect(told.withLock { $0 } == ["it says: minutes left: 1", "it says: minutes left: 0"])
+    }
+
+    @Test("a script's warning is shown and kept, also if the script fails", arguments: [0, 1])
+    func warns(exitCode: Int) async throws {
+        let errors = "the disk is full\nstep warning: it was slow\nstep warning: it was slow\n"
+        trial.hosts["master1"].answers[RemoteCommand(ToyCommand.add, ["k", "e"])] =
+            CommandResult(exitCode: exitCode, text: "", errorText: errors)
+        let shown = Mutex<Set<String>>([])
+        let plan = try await trial.plan(add)
+        let journal = try trial.journal(for: plan)
+        let ending = try await trial.execute(plan, on: journal) { event in
+            if case .progress(_, _, let text) = event { shown.withLock { _ = $0.insert(text) } }
+        }
+        #expect(shown.withLock { $0 } == ["warning: it was slow"])
+        #expect(StepWarning.all(in: journal.records).map { "\($0.host): \($0.text)" } == ["master1: it was slow"])
+        #expect(ending.problems.isEmpty == (exitCode == 0))
+    }
+
+    @Test("a warning is not the reason of a failure")
+    func reason() {
+        let errors = Array("the disk is full\nstep warning: it was slow\n".utf8)
+        #expect(OperationOutcome(exitCode: 1, output: [], errorOutput: errors).reason == "the disk is full")
     }
 
     @Test("an operation that still runs at its deadline is unknown, is not forced, and is attached to by resume")

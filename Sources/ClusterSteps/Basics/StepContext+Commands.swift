@@ -19,6 +19,7 @@ extension StepContext {
             input: input.map { .secret(Secret($0.utf8)) } ?? .none,
             limits: CommandLimits(deadline: deadline)
         )
+        reportWarnings(in: result.errorOutput.text, on: host?.name ?? target.name)
         guard result.succeeded else {
             let place = host.map { "on \($0.name): " } ?? ""
             throw OperatorMessage(.stepFailed, place + result.errorOutput.lastLine)

@@ -56,8 +56,10 @@ struct RunSummary {
         let next = isOver ? achievement?.next : nil
         let warnings = plan.steps.count { if case .warning = $0.decision { true } else { false } }
         let notes = work.notesToRead.count { $0 != achievement?.text && $0 != next }
+        let ofScripts = stepWarnings.count
         let left = [
             next, warnings == 0 ? nil : "the plan has \(counted(warnings, "warning"))",
+            ofScripts == 0 ? nil : "read the \(ofScripts == 1 ? "warning" : "\(ofScripts) warnings") above",
             notes == 0 ? nil : "read the \(notes == 1 ? "note" : "\(notes) notes") above",
         ]
         return [achieved(achievement?.text), leftOut].compactMap(\.self) + noticed + left.compactMap(\.self)
@@ -121,6 +123,11 @@ struct RunSummary {
         clients.counts.map { "through the VIP \($0.text)" }
             + (clients.failures.isEmpty ? [] : ["rollbook show lists the failed requests"])
             + [work.defragmentation, work.renewal, work.oldCopies].compactMap(\.self) + recorded.state.notes(of: plan)
+            + stepWarnings
+    }
+
+    private var stepWarnings: [String] {
+        StepWarning.all(in: recorded.records).map { "warning for \($0.host): \($0.text)" }
     }
 
     /// What the applications noticed, and what is new since the start of a run that is done: warnings, and findings that the operator has ignored.

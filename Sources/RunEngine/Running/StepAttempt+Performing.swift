@@ -191,6 +191,11 @@ extension StepAttempt {
             progress: { [events = executor.events, planned] in
                 events(.progress(planned.id, host: planned.host, text: $0.withLoginsMasked))
             },
+            warn: { [events = executor.events, journal = executor.journal, planned] warning in
+                events(.progress(planned.id, host: warning.host, text: "warning: \(warning.text)"))
+                // A journal that cannot be written stops the run at the step's outcome.
+                try? journal.note(warning.note)
+            },
             epoch: typed.traits.changesHost ? state.epoch ?? 0 : nil,
             connections: link,
             operations: operations,

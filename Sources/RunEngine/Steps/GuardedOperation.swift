@@ -13,9 +13,11 @@ package struct OperationOutcome: Sendable, Hashable {
     package var text: String { String(decoding: output, as: UTF8.self) }
     package var errorText: String { String(decoding: errorOutput, as: UTF8.self) }
 
-    /// Why it failed: its last line on standard error, except the one that `crictl exec` adds.
+    /// Why it failed: its last line on standard error, except warnings and the line that `crictl exec` adds.
     package var reason: String {
-        let line = errorText.split(separator: "\n").last { !$0.contains("command terminated with exit code") }
+        let line = errorText.split(separator: "\n").last {
+            !StepWarning.isWarning($0) && !$0.contains("command terminated with exit code")
+        }
         return line.map(String.init) ?? "the script exited with code \(exitCode)"
     }
 }
@@ -96,6 +98,7 @@ extension StepContext {
                 told = text
             }
             if let outcome = try outcome(of: record, state, answer, isLate: time.uptime >= end, deadline) {
+                reportWarnings(in: outcome.errorText, on: target.name)
                 return outcome
             }
         }

@@ -15,6 +15,8 @@ package struct StepContext: Sendable {
     package let time: any TimeSource
     /// Says in a few words what is going on; shown beside the host while the step runs.
     package let progress: @Sendable (String) -> Void
+    /// Shows a warning at once, and keeps it for the run's result.
+    let warn: @Sendable (StepWarning) -> Void
     /// The run's fence number; nil for a step that needs none.
     package let epoch: Int?
     let connections: VerifiedConnections
@@ -35,6 +37,11 @@ package struct StepContext: Sendable {
 
     package func connection(to host: Host) async throws -> any HostConnection {
         try await connections.connection(to: host)
+    }
+
+    /// Reports the warnings that a script has printed on standard error.
+    package func reportWarnings(in errorText: String, on host: HostName) {
+        StepWarning.all(in: errorText, on: host).forEach(warn)
     }
 
     /// The index of the step's stage in the plan.

@@ -4,9 +4,11 @@
 # once. The drain sends the first, so that the kubelet's is the second and saves its 30 s. If no change follows, the API server exits
 # within its request timeout, and the kubelet starts it again.
 # Reads: kubernetes
+# Sets: has_api_answered known_addresses
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/static-pod.sh
 . Basics/shell-basics.sh
+. Basics/step-warning.sh
 
 # PROCESS: whether it is gone, or is seen to listen on no port.
 refuses_connections() {
@@ -22,28 +24,36 @@ refuses_connections() {
 service_addresses() {
     run_kubectl -n default get endpointslice kubernetes -o 'jsonpath={range .endpoints[*]}{.addresses[0]}{"\n"}{end}'
 }
+# A failure leaves the last answer in `known_addresses`.
+read_service_addresses() {
+    local answer
+    answer=$(service_addresses) || return 1
+    known_addresses=$answer
+}
 # ADDRESS ADDRESSES: prints its index, and fails if it is not among them.
 index_among() { printf '%s\n' "$2" | awk -v own="$1" '$0 == own { print NR - 1; found = 1 } END { exit !found }'; }
 # PROCESS ADDRESS: an API server that has just started is about to join the Service.
-has_joined_or_ended() { [ ! -d "/proc/$1" ] || index_among "$2" "$(service_addresses)"; }
-# ADDRESS: fails unless the Service `kubernetes` has this API server and another one.
+has_joined_or_ended() {
+    [ -d "/proc/$1" ] || return 0
+    read_service_addresses || return 1
+    has_api_answered=yes
+    index_among "$2" "$known_addresses"
+}
+# ADDRESS: succeeds if the Service `kubernetes` lacks this API server, or has no other. Otherwise it removes the address, and fails.
 #
 # An API server leaves the Service by itself, but closes its port before kube-proxy has followed. Each API server repairs the
 # EndpointSlice every 10 s, so this needs no rollback, and may have to be repeated.
-leave_service() {
-    local addresses index
-    addresses=$(service_addresses) || return 1
-    index=$(index_among "$1" "$addresses") || return 1
-    for _ in 1 2 3 4 5 6 7 8; do
-        [ "$addresses" != "$1" ] || return 1
-        run_kubectl -n default patch endpointslice kubernetes --type json --patch "[
-            {\"op\": \"test\", \"path\": \"/endpoints/$index/addresses/0\", \"value\": \"$1\"},
-            {\"op\": \"remove\", \"path\": \"/endpoints/$index\"}]"
-        # By default, kube-proxy writes its rules at most once a second.
-        sleep 1.2
-        addresses=$(service_addresses) || return 1
-        index=$(index_among "$1" "$addresses") || return 0
-    done
+try_to_leave_service() {
+    local index
+    read_service_addresses || return 1
+    [ "$known_addresses" != "$1" ] || return 0
+    index=$(index_among "$1" "$known_addresses") || return 0
+    run_kubectl -n default patch endpointslice kubernetes --type json --patch "[
+        {\"op\": \"test\", \"path\": \"/endpoints/$index/addresses/0\", \"value\": \"$1\"},
+        {\"op\": \"remove\", \"path\": \"/endpoints/$index\"}]"
+    # By default, kube-proxy writes its rules at most once a second.
+    sleep 1.2
+    return 1
 }
 
 # Where a drain does not fit, this does nothing, and the kubelet stops the API server by itself.
@@ -66,11 +76,29 @@ drain_api_server() (
     last_requests=10
     if grep -Eq -- '--shutdown-(watch-termination|send-retry)' "$api_manifest"; then last_requests=${grace:-30}; fi
 
-    set_up_kubectl "$kubernetes" 127.0.0.1 6443 5
+    # kubectl needs many seconds on an overloaded master.
+    set_up_kubectl "$kubernetes" 127.0.0.1 6443 20
     pick_api_server_flag advertise-address
-    within 15 has_joined_or_ended "$1" "$picked" >/dev/null 2>&1 || exit 0
-    leave_service "$picked" >/dev/null 2>&1 || exit 0
+    own_address=$picked
+    has_api_answered=no
+    if ! within 15 has_joined_or_ended "$1" "$own_address" >/dev/null 2>&1; then
+        # Pods do not use an API server that is seen to be outside the Service.
+        [ "$has_api_answered" = no ] || exit 0
+        ! refuses_connections "$1" || exit 0
+        warn 'requests of pods may have failed: the API server was not drained, because kubectl could not read its EndpointSlice'
+        exit 0
+    fi
     is_component "/proc/$1" || exit 0
+    has_left=no
+    if within 40 try_to_leave_service "$own_address" >/dev/null 2>&1; then has_left=yes; fi
+    # The Service has no other API server.
+    [ "$known_addresses" != "$own_address" ] || exit 0
+    is_component "/proc/$1" || exit 0
+    # The kubelet has sent the first signal meanwhile, and a second would cut the open requests.
+    ! refuses_connections "$1" || exit 0
+    # If it has not left, the signal is still better than none, because an API server that loses its etcd holds each request.
+    [ "$has_left" = yes ] ||
+        warn 'requests of pods may have failed: the API server was not seen to leave its EndpointSlice before it stopped'
     env kill -TERM "$1"
     # With --shutdown-delay-duration, it serves until other load balancers have noticed.
     within "${grace:-30}" refuses_connections "$1"

@@ -6,6 +6,7 @@
 # Sets: old_api_server old_etcd old_pods
 . Access/Kubernetes/api-server-of-etcd.sh
 . Access/Kubernetes/stuck-kubelet.sh
+. Basics/step-warning.sh
 
 note() { echo "$(date -u +%FT%TZ) $1"; }
 has_kubeadm_ended() { [ ! -d "/proc/$kubeadm_process" ]; }
@@ -26,11 +27,11 @@ is_unmoved() {
 # COMPONENT: fails if the API server still serves. Sets `old_etcd`, `old_api_server` and its `old_pods`.
 # shellcheck disable=SC2086 # a list of processes
 drain_before() {
-    local paused result
+    local paused timer result
     paused=$(kubeadm_processes)
     env kill -STOP $paused
     # kubeadm goes on even if this script dies.
-    (setsid sh -c 'sleep 180; kill -CONT "$@"' sh $paused </dev/null >/dev/null 2>&1 &)
+    timer=$(setsid sh -c 'sleep 180; kill -CONT "$@"' sh $paused </dev/null >/dev/null 2>&1 & echo "$!")
     result='no drain: kubeadm had moved the manifest'
     if is_unmoved "$1"; then
         # A kubelet that `after_etcd` restarts needs the API server.
@@ -40,8 +41,12 @@ drain_before() {
         old_pods=$(pod_uids kube-apiserver)
         drain_api_server
         if [ -z "$(listening_api_servers)" ]; then result=drained; else result='no drain: it does not fit this API server'; fi
+    elif [ -n "$(listening_api_servers)" ]; then
+        warn 'requests of pods may have failed: the API server was not drained, because kubeadm was paused too late'
     fi
     env kill -CONT $paused
+    # The timer would end the next pause too. If it has expired, its id may be that of another process.
+    if grep -qs 'sleep 180; kill -CONT' "/proc/$timer/cmdline"; then kill "$timer"; fi
     note "before $1: $result"
     [ "$result" = drained ]
 }

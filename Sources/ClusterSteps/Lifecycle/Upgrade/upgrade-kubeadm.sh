@@ -7,6 +7,7 @@
 # Sets: cluster_version
 . Access/Kubernetes/manifest-proxies.sh
 . Access/Kubernetes/yaml-values.sh
+. Basics/step-warning.sh
 . Components/Etcd/etcd-data-folder.sh
 . Lifecycle/Upgrade/kubeadm-files.sh
 . Lifecycle/Upgrade/kubeadm-restarts.sh
@@ -133,6 +134,7 @@ run_upgrade() {
     kubeadm_process=$!
     if [ "$needs_drain" = yes ]; then
         (umask 077 && drain_for_kubeadm >>"$logs/kubeadm-restarts-$run.log" 2>&1)
+        repeat_warnings "$logs/kubeadm-restarts-$run.log"
     fi
     wait "$kubeadm_process"
     code=$?

@@ -24,7 +24,7 @@ help:
 	@echo "make dist       archive, deb, rpm and SHA256SUMS in $(DIST); make dist-test tries them (Docs/Install.md)"
 	@echo "make deb        only the Debian package, in .build; make deb-test tries it"
 	@echo "make vm-test [PART=NAME]  tests on a virtual machine; part of make test-long (Tests/VM/README.md)"
-	@echo "make editor-test  tries the schemas in a YAML language server (Docs/Tutorial.md)"
+	@echo "make editor-test  tries the schemas in a YAML language server"
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Benchmarks/Figures.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"

@@ -15,10 +15,9 @@ struct UpgradeHostTree {
     static let run = "20261121T101500Z-9f3a12c4"
     private static let tools = [
         "awk", "basename", "cat", "chmod", "cmp", "cp", "cut", "date", "df", "dirname", "du", "echo", "env", "false",
-        "find",
-        "grep", "head", "id", "ls", "mkdir", "mktemp", "mv", "printf", "readlink", "rm", "rmdir", "sed", "setsid", "sh",
-        "sha256sum", "sort", "stat", "sync", "tail", "tee", "test", "timeout", "touch", "tr", "true", "uniq", "wc",
-        "xargs",
+        "find", "grep", "head", "id", "ls", "mkdir", "mktemp", "mv", "printf", "readlink", "rm", "rmdir", "sed", "seq",
+        "setsid", "sh", "sha256sum", "sort", "stat", "sync", "tail", "tee", "test", "timeout", "touch", "tr", "true",
+        "uniq", "wc", "xargs",
     ]
 
     let tree: HostTree

@@ -95,6 +95,19 @@ struct UpgradeKubeadmShellTests {
         #expect(FileManager.default.fileExists(atPath: log) == hasDrain)
     }
 
+    @Test("the warnings in the log of the drains reach standard error, and its other lines do not")
+    func warningsOfDrains() async throws {
+        let host = try await prepared()
+        defer { host.remove() }
+        let log = "/var/lib/rollbook-host/logs/kubeadm-restarts-\(UpgradeHostTree.run).log"
+        try host.tree.write(log, "before etcd: drained\nstep warning: the pause came too late\n")
+        let answer = try await host.ask(host.upgrade("1.32.13"))
+        #expect(
+            answer.exitCode == 0 && answer.errorOutput.text == "step warning: the pause came too late\n",
+            "\(answer)"
+        )
+    }
+
     @Test("kubeadm dead at any point: the situation is seen, and the next run ends whole", arguments: 1...11)
     func dies(phase: Int) async throws {
         let host = try await prepared()
@@ -172,6 +185,16 @@ struct UpgradeKubeadmShellTests {
         try await host.do(RemoteCommand("sleep 1"))
         let failed = await #expect(throws: UpgradeHostTree.Failed.self) { try await host.do(host.upgrade("1.32.13")) }
         #expect(failed?.text.contains("have not settled within 5 min: etcd does not run") == true)
+    }
+
+    @Test("a first attempt waits for the static pods too, and goes on if they do not settle")
+    func firstAttemptWaits() async throws {
+        let host = try await prepared()
+        defer { host.remove() }
+        try host.tree.write("/state/no-pod-etcd", "")
+        try await host.do(host.upgrade("1.32.13"))
+        let looks = host.text("/state/kubectl-calls").lines.count { $0.contains("component=etcd") }
+        #expect(looks > 2 && isWhole(host))
     }
 
     @Test("etcd beside the container runtime is no pod to wait for; one in a pod that the API lacks is")

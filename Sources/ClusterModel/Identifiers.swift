@@ -73,6 +73,9 @@ package struct RunID: Sendable, Hashable, Codable, Comparable, CustomStringConve
 
     package var description: String { text }
 
+    /// The half that has the start time.
+    package var second: Substring { text.prefix(16) }
+
     /// The random half, short enough to head operation ids on the hosts.
     package var short: Substring { text.suffix(8) }
 

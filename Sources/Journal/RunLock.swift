@@ -34,6 +34,14 @@ package final class RunLock: Sendable {
         }
     }
 
+    /// Changes what those who find the lock taken are told.
+    package func replaceHint(with hint: LockHint) throws(JournalError) {
+        guard let file = descriptor.withLock({ $0 }) else { return }
+        do throws(Errno) { try Self.write(hint, to: file) } catch {
+            throw .writing(path, "name the run in its lock", error, state: "Nothing was sent")
+        }
+    }
+
     /// Gives the lock back; a second call does nothing.
     package func release() {
         let file = descriptor.withLock { held in
@@ -51,6 +59,11 @@ package final class RunLock: Sendable {
         case taken(RunLock)
         /// Without a hint while the holder is taking or releasing the lock.
         case busy(LockHint?)
+    }
+
+    private static func write(_ hint: LockHint, to file: FileDescriptor) throws(Errno) {
+        try file.empty()
+        try file.writeWhole(hint.bytes)
     }
 
     private static func tryTake(_ path: FilePath, hint: LockHint) throws(Errno) -> Attempt {
@@ -71,8 +84,7 @@ package final class RunLock: Sendable {
                     continue
                 }
                 try file.setMode(.privateFile)
-                try file.cut(to: 0)
-                try file.writeWhole(hint.bytes)
+                try write(hint, to: file)
                 return .taken(RunLock(path: path, descriptor: file))
             } catch {
                 file.unlock()

@@ -33,6 +33,12 @@ extension FileDescriptor {
         do { try resize(to: length) } catch { throw asErrno(error) }
     }
 
+    /// Empties the file, so that the next write is at its start.
+    package func empty() throws(Errno) {
+        try cut(to: 0)
+        do { try seek(offset: 0, from: .start) } catch { throw asErrno(error) }
+    }
+
     /// Writes everything; a short write is an error.
     package func writeWhole(_ bytes: some Collection<UInt8>) throws(Errno) {
         guard try writeOnce(bytes) == bytes.count else { throw .noSpace }

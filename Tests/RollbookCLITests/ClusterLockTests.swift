@@ -41,6 +41,33 @@ final class ClusterLockTests: Sendable {
         #expect(lines.count == 1 && lines[0].hasPrefix("rollbook: waiting up to 10m for run \(first.run) "))
     }
 
+    /// Records a run of this second whose id no other of this second can follow.
+    private func recordedRun() throws -> RunID {
+        let run = RunID(moment: time.now, random: .max)
+        _ = try StateDirectory.prepare(at: FilePath(root.path)).makeRun(run)
+        return run
+    }
+
+    @Test("a new run sorts after one that began in the same second, and its lock names it")
+    func sameSecond() async throws {
+        time.advance(by: .milliseconds(300))
+        let earlier = try recordedRun()
+        let next = try lock(isBackup: false)
+        try await next.take()
+        #expect(next.run > earlier && time.elapsed == .seconds(1))
+        let error = await #expect(throws: JournalError.self) { try await lock(isBackup: false).take() }
+        #expect(error?.message.event.contains(next.run.text) == true)
+    }
+
+    @Test("neither a resume nor a run of another second waits", arguments: [-60, 0, 1])
+    func otherSecond(secondsLater: Int) async throws {
+        let earlier = try recordedRun()
+        time.advance(by: .seconds(secondsLater))
+        let next = try lock(isBackup: false, resuming: secondsLater == 0 ? earlier : nil)
+        try await next.take()
+        #expect(time.elapsed == .seconds(secondsLater) && (next.run == earlier) == (secondsLater == 0))
+    }
+
     @Test("the wait ends at its timeout, and names the holder")
     func timeout() async throws {
         let first = try lock(isBackup: false)

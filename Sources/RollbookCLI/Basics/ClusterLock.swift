@@ -56,7 +56,9 @@ final class ClusterLock: Sendable {
             let hint = try hint()
             let holder: LockHint?
             switch try RunLock.attempt(state.lock(of: cluster), hint: hint, what: "cluster \(cluster)") {
-            case .taken(let lock): return current.withLock { $0 = (hint.run, lock) }
+            case .taken(let lock):
+                let run = try await settledID(hint.run, holding: lock)
+                return current.withLock { $0 = (run, lock) }
             case .busy(let found): holder = found
             }
             guard time.uptime < deadline, holder.map(waits(for:)) ?? (isWaiting || purpose.isBackup) else {
@@ -69,6 +71,17 @@ final class ClusterLock: Sendable {
     }
 
     func release() { current.withLock { $0.lock.take() }?.release() }
+
+    /// Waits for the next second if a recorded run has the second of this new one.
+    ///
+    /// Runs and backups sort by their ids, and two ids of one second have a random order.
+    private func settledID(_ first: RunID, holding lock: RunLock) async throws -> RunID {
+        guard purpose.run == nil, try state.runs().contains(where: { $0.second == first.second }) else { return first }
+        try await time.sleep(for: .milliseconds(1000 - time.now.milliseconds % 1000))
+        let later = try hint()
+        try lock.replaceHint(with: later)
+        return later.run
+    }
 
     private func waitingLine(for holder: LockHint?) -> String {
         let line = "rollbook: waiting up to \(timeout.asWritten) for \(holder?.displayName ?? "another process")"

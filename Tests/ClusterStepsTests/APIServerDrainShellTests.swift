@@ -101,7 +101,20 @@ struct APIServerDrainShellTests {
     @Test("it gets no second signal if the kubelet has closed its port during the drain")
     func closedMeanwhile() async throws {
         try tree.program("kubectl", "case $* in *' get '*) cat @/slice ;; *) : >@/proc/net/tcp6 ;; esac")
-        #expect(try await events(ofRestarting: "kube-apiserver") == "new kube-apiserver")
+        let events = try await events(ofRestarting: "kube-apiserver", warning: "was not seen to leave")
+        #expect(events == "new kube-apiserver")
+    }
+
+    @Test("if it ends during the drain, its process id gets no signal, and there is a warning")
+    func endedMeanwhile() async throws {
+        defer { tree.remove() }
+        try tree.program("kubectl", "case $* in *' get '*) cat @/slice ;; *) rm -rf @/proc/100 ;; esac")
+        let library = try #require("\(Script.staticPodRestart)".components(separatedBy: "\nkubernetes=$1\n").first)
+        let script = library + "\nkubernetes=$1; drain_api_server"
+        let path = try file(script.replacing("/proc/", with: tree.root + "/proc/"))
+        let answer = try await tree.run(RemoteCommand(#"exec sh "$@""#, [path, tree.root + "/etc/kubernetes"]))
+        #expect(answer.exitCode == 0 && answer.errorOutput.text.contains("was not seen to leave"), "\(answer)")
+        #expect(try String(contentsOfFile: tree.root + "/events", encoding: .utf8) == "")
     }
 
     @Test("the only API server gets no signal, even if it stops answering")

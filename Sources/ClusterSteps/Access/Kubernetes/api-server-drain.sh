@@ -10,6 +10,9 @@
 . Basics/shell-basics.sh
 . Basics/step-warning.sh
 
+# REASON
+warn_of_failed_requests() { warn "requests of pods may have failed: $1. Look for failing or restarted pods: kubectl get pods -A"; }
+
 # PROCESS: whether it is gone, or is seen to listen on no port.
 refuses_connections() {
     local listening open
@@ -85,7 +88,7 @@ drain_api_server() (
         # Pods do not use an API server that is seen to be outside the Service.
         [ "$has_api_answered" = no ] || exit 0
         ! refuses_connections "$1" || exit 0
-        warn 'requests of pods may have failed: the API server was not drained, because kubectl could not read its EndpointSlice'
+        warn_of_failed_requests 'the API server was not drained, because kubectl could not read its EndpointSlice'
         exit 0
     fi
     is_component "/proc/$1" || exit 0
@@ -93,12 +96,14 @@ drain_api_server() (
     if within 40 try_to_leave_service "$own_address" >/dev/null 2>&1; then has_left=yes; fi
     # The Service has no other API server.
     [ "$known_addresses" != "$own_address" ] || exit 0
+    # If it has left, it has just answered. Any delay then lets another API server put it back into the Service.
+    if [ "$has_left" = no ]; then
+        warn_of_failed_requests 'the API server was not seen to leave its EndpointSlice before it stopped'
+        # The kubelet has sent the first signal meanwhile, and a second would cut the open requests.
+        ! refuses_connections "$1" || exit 0
+    fi
     is_component "/proc/$1" || exit 0
-    # The kubelet has sent the first signal meanwhile, and a second would cut the open requests.
-    ! refuses_connections "$1" || exit 0
-    # If it has not left, the signal is still better than none, because an API server that loses its etcd holds each request.
-    [ "$has_left" = yes ] ||
-        warn 'requests of pods may have failed: the API server was not seen to leave its EndpointSlice before it stopped'
+    # Even if it has not left, the signal is better than none, because an API server that loses its etcd holds each request.
     env kill -TERM "$1"
     # With --shutdown-delay-duration, it serves until other load balancers have noticed.
     within "${grace:-30}" refuses_connections "$1"

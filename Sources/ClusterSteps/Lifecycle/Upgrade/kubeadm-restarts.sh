@@ -6,7 +6,6 @@
 # Sets: old_api_server old_etcd old_pods
 . Access/Kubernetes/api-server-of-etcd.sh
 . Access/Kubernetes/stuck-kubelet.sh
-. Basics/step-warning.sh
 
 note() { echo "$(date -u +%FT%TZ) $1"; }
 has_kubeadm_ended() { [ ! -d "/proc/$kubeadm_process" ]; }
@@ -42,7 +41,7 @@ drain_before() {
         drain_api_server
         if [ -z "$(listening_api_servers)" ]; then result=drained; else result='no drain: it does not fit this API server'; fi
     elif [ -n "$(listening_api_servers)" ]; then
-        warn 'requests of pods may have failed: the API server was not drained, because kubeadm was paused too late'
+        warn_of_failed_requests 'the API server was not drained, because kubeadm was paused too late'
     fi
     env kill -CONT $paused
     # The timer would end the next pause too. If it has expired, its id may be that of another process.

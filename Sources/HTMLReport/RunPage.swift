@@ -73,6 +73,7 @@ package struct RunPage {
         rows += history.lines(in: plan).map { ("health", $0) }
         rows += history.ignoredNames(in: plan).names.map { ("ignored", $0) }
         rows += reported.state.notes(of: plan, inDetail: true).map { ("result", $0) }
+        rows += StepWarning.all(in: reported.records).map { ("warning", "\($0.host): \($0.text)") }
         rows.append(("by", reported.by))
         rows.append(("plan", reported.state.begin?.plan.text ?? ""))
         rows.append(("journal", "\(reported.records.count) records, chain verified"))

@@ -4,10 +4,12 @@ extension LabSuite {
     @Suite("the drain of an API server whose master is overloaded")
     struct SlowMasterTests {
         private let lab = Lab.here
+        private let controller: Controller
+
+        init() throws { controller = try Controller() }
 
         /// Runs the steps on master2, where kubectl needs that long before it asks for an EndpointSlice.
         private func run(_ steps: String, delay seconds: Int) async throws -> Answer {
-            let controller = try Controller()
             let stage = "{ name: Stop, on: master2, takeOut: [api], steps: \(steps), gate: [controlplane.ready] }"
             try controller.write("format: 1\nrunbook: own\nsummary: A test\nstages: [\(stage)]\n", to: "own.yaml")
             let install = """
@@ -42,6 +44,15 @@ extension LabSuite {
             #expect(try await lab.shell("master2", process) != before)
             let warning = "warning for master2: requests of pods may have failed: the API server was not drained"
             #expect(answer.output.contains(warning) && answer.output.contains("read the warning above"), "\(answer)")
+            let advice = try #require(answer.output.firstMatch(of: /restarted pods: (kubectl [a-zA-Z -]+)/)).1
+            let pods = try await lab.shell("master2", "KUBECONFIG=/etc/kubernetes/admin.conf \(advice)")
+            #expect(pods.contains("RESTARTS") && pods.contains("kube-system"), "\(pods)")
+            for view in [["show"], ["show", "--html", "-"]] {
+                let shown = try await controller.process(view).run()
+                #expect(shown.output.contains("master2: requests of pods may have failed"), "\(shown)")
+            }
+            let json = try await controller.rollbook("show", "--format", "json")
+            #expect(json.output.contains(#""warnings":[{"host":"master2","text":"requests of pods"#), "\(json)")
         }
     }
 }

@@ -34,6 +34,7 @@ struct RunDetails {
         lines += history.lines(in: plan).map { "  health    \($0)" }
         lines += history.ignoredNames(in: plan).names.map { "  ignored   \($0)" }
         lines += state.notes(of: plan, inDetail: true).map { "  result    \($0)" }
+        lines += StepWarning.all(in: recorded.records).map { "  warning   \($0.host): \($0.text)" }
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let torn = recorded.torn {
             lines.append("  note      \(torn.bytes) bytes of a torn last record are not counted")
@@ -90,6 +91,7 @@ struct RunDetails {
                 "sessions": .integer(Int64(state.sessions)), "problems": state.end?.summary["problems"] ?? .array([]),
                 "next": next.map { .string($0) } ?? .null, "failedRequests": .array(failedRequests),
                 "downtime": downtime, "times": times.json,
+                "warnings": try JSONValue(encoding: StepWarning.all(in: recorded.records)),
             ])
         }
     }

@@ -8,8 +8,6 @@ declare -rA COMPONENT_PROGRAMS=(
     [kube-vip]=kube-vip [flannel]="flanneld flannel" [containerd]="containerd containerd-shim-runc-v2 ctr"
 )
 readonly REQUIRED_COMPONENTS=(etcd coredns)
-# shellcheck disable=SC2034 # for `lab versions`
-readonly OPTIONAL_COMPONENTS=(kube-vip flannel containerd)
 
 component_versions_in() { # FOLDER NAME
     local programs

@@ -23,7 +23,8 @@ extension LabSuite {
             ])
             process.deadline = .seconds(900)
             let answer = try await process.run { running in
-                try await running.line(with: "gate controlplane.ready CLOSED", within: .seconds(400))
+                try await running.line(with: "master2 loadBalancer.enable-backend begins", within: .seconds(400))
+                try await running.line(with: "master2 … connection refused", within: .seconds(60))
                 try await lab.shell("master2", "mv /root/old \(manifest)")
             }
             print(answer.errors + answer.output)

@@ -96,14 +96,14 @@ drain_api_server() (
     if within 40 try_to_leave_service "$own_address" >/dev/null 2>&1; then has_left=yes; fi
     # The Service has no other API server.
     [ "$known_addresses" != "$own_address" ] || exit 0
-    # If it has left, it has just answered. Any delay then lets another API server put it back into the Service.
+    # An API server that has left has just answered, so its port is not checked: in that time, another could put it back into the Service.
     if [ "$has_left" = no ]; then
         warn_of_failed_requests 'the API server was not seen to leave its EndpointSlice before it stopped'
         # The kubelet has sent the first signal meanwhile, and a second would cut the open requests.
         ! refuses_connections "$1" || exit 0
     fi
     is_component "/proc/$1" || exit 0
-    # Even if it has not left, the signal is better than none, because an API server that loses its etcd holds each request.
+    # The signal also helps an API server that is still in the Service, because one that loses its etcd holds each request.
     env kill -TERM "$1"
     # With --shutdown-delay-duration, it serves until other load balancers have noticed.
     within "${grace:-30}" refuses_connections "$1"

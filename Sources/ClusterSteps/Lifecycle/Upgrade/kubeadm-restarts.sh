@@ -4,6 +4,7 @@
 # in between. If that moment is missed, the restart goes ahead without a drain. No manifest is changed here.
 # Reads: kubeadm_process kubeadm_tmp kubernetes log node_state
 # Sets: old_api_server old_etcd old_pods
+. Access/Kubernetes/api-server-drain.sh
 . Access/Kubernetes/api-server-of-etcd.sh
 . Access/Kubernetes/stuck-kubelet.sh
 

@@ -6,10 +6,15 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
+from changed_tests import affected_types
+
 ROOT = Path(__file__).resolve().parents[3]
 FILE = "Tests/Lab/results.tsv"
 # Most changes of the program touch code that all runbooks share, so every change of these makes all results stale.
-INPUTS = ["Package.swift", "Plugins", "Sources", "Runbooks", "Tests/Lab", "Tests/LabTests", f":!{FILE}", ":!*.md"]
+SHARED_INPUTS = ["Package.swift", "Plugins", "Sources", "Runbooks", "Tests/Lab"]
+TESTS = "Tests/LabTests"
+# No test runs these.
+NO_INPUTS = [f":!{FILE}", ":!*.md", ":!Tests/Lab/lib/suite_record.py", ":!Tests/Lab/lib/changed_tests.py"]
 
 
 class Line(NamedTuple):
@@ -31,7 +36,8 @@ def git(*arguments: str) -> subprocess.CompletedProcess[str]:
 def present_commit() -> str:
     """It ends with + if an input has changes that are not committed."""
     commit = git("rev-parse", "--short=8", "HEAD").stdout.strip() or "unknown"
-    return commit + ("+" if git("status", "--porcelain", "--", *INPUTS).stdout else "")
+    uncommitted = git("status", "--porcelain", "--", *SHARED_INPUTS, TESTS, *NO_INPUTS).stdout
+    return commit + ("+" if uncommitted else "")
 
 
 def present_lab() -> str:
@@ -39,8 +45,21 @@ def present_lab() -> str:
 
 
 @cache
-def is_current(commit: str) -> bool:
-    return not present_commit().endswith("+") and git("diff", "--quiet", commit, "--", *INPUTS).returncode == 0
+def affected_since(commit: str) -> set[str] | None:
+    """The types of tests that the changes since a commit can affect. None means all."""
+    if present_commit().endswith("+") or git("diff", "--quiet", commit, "--", *SHARED_INPUTS, *NO_INPUTS).returncode:
+        return None
+    changed = []
+    for path in git("diff", "--name-only", "--no-renames", commit, "--", TESTS).stdout.splitlines():
+        versions = [git("show", f"{revision}:{path}") for revision in (commit, "HEAD")]
+        changed += [version.stdout for version in versions if version.returncode == 0]
+    return affected_types(changed, [path.read_text() for path in (ROOT / TESTS).rglob("*.swift")])
+
+
+def is_current(commit: str, tests: list[str]) -> bool:
+    """`tests` are entries of suites.toml, such as `HealthTests` or `HealthTests/well`."""
+    affected = affected_since(commit)
+    return affected is not None and affected.isdisjoint(test.split("/")[0] for test in tests)
 
 
 def read() -> dict[str, Line]:

@@ -83,6 +83,13 @@ def read_suites() -> list[Suite]:
     return tours + [Suite(name, **keys) for name, keys in read("suites.toml").items()]
 
 
+def needed_tests(suite: Suite) -> list[str]:
+    """Its own tests, and those that make the cluster which it continues."""
+    if suite.continues is None:
+        return suite.tests
+    return suite.tests + needed_tests(next(other for other in read_suites() if other.name == suite.continues))
+
+
 def gaps_in_tours(suites: list[Suite]) -> list[str]:
     shipped = set(shipped_runbooks())
     toured = {name for suite in suites if suite.target == "tour" for name in suite.runbooks}

@@ -43,6 +43,9 @@ extension LabSuite {
         @Test("bare hosts become a cluster that is of use at once, and after a blackout")
         func created() async throws {
             let new = try NewCluster()
+            try await new.controller.run(NewCluster.creation(), code: 4, saying: "master1 has an API server")
+            // Empty masters are not enough while the hosts of etcd still have the old cluster's data.
+            try await lab.run(["reinstall", "--bare"] + masters)
             try await new.controller.run(NewCluster.creation(), code: 4, saying: "files from an earlier etcd")
             try await create(new, isKilled: true)
             try await new.expectOfUse()

@@ -13,7 +13,7 @@ FILE = "Tests/Lab/results.tsv"
 # Most changes of the program touch code that all runbooks share, so every change of these makes all results stale.
 SHARED_INPUTS = ["Package.swift", "Plugins", "Sources", "Runbooks", "Tests/Lab"]
 TESTS = "Tests/LabTests"
-# No test runs these.
+# The record itself and the pages. Two suites type the commands of a page: run them again if those commands change.
 NO_INPUTS = [f":!{FILE}", ":!*.md", ":!Tests/Lab/lib/suite_record.py", ":!Tests/Lab/lib/changed_tests.py"]
 
 

@@ -36,6 +36,25 @@ extension KubernetesHealthTests {
         return snapshot(after).findings(newSince: snapshot(before)).map { "\($0.name) \($0.state)" }
     }
 
+    @Test("a Node that turns NotReady is not the run's fault if its host had no kubelet before the run")
+    func reinstalledBeforeRun() {
+        func health(with state: NodeHealth.Value, isReady: Bool) -> ClusterHealth {
+            self.health { seen in
+                seen.hosts[Self.worker] = state
+                seen.nodes = Self.nodes(workers: [Self.node("worker1", isReady: isReady), Self.node("cloud-7")])
+            }
+        }
+        func findings(with state: NodeHealth.Value) -> [String] {
+            worse(health(with: state, isReady: false), than: health(with: state, isReady: true))
+        }
+        #expect(findings(with: NodeHealth.Value()).isEmpty)
+
+        let unitOfAnotherName = NodeHealth.Value(server: "10.0.3.100:6443")
+        #expect(findings(with: unitOfAnotherName) == ["node@worker1 down"])
+        let kubeconfigElsewhere = NodeHealth.Value(units: ["kubelet": UnitState(["", "active", "enabled"])])
+        #expect(findings(with: kubeconfigElsewhere) == ["node@worker1 down"])
+    }
+
     @Test("pods without a sandbox are one cause, and a crashing network agent explains them")
     func sandboxes() {
         let stuck = [Self.stuck("shop/web", on: "worker1"), Self.stuck("shop/web", on: "cloud-7")]

@@ -62,13 +62,15 @@ extension HostObservation {
 }
 
 extension KubernetesObservation {
-    /// The parts that could not be checked, because the API or a host did not answer.
+    /// The parts that could not be checked, because the API or a host did not answer, or a host has no kubelet.
     func unchecked(in cluster: Cluster) -> [FindingName] {
         var parts: [HealthPart] = []
         if nodes == nil { parts += [.node, .nodeCondition, .capacity, .scheduler, .controllerManager] }
         if pods == nil { parts += [.systemPods, .restarts, .pendingPods, .podNetwork] }
         if services == nil { parts += [.dns, .service, .webhook, .aggregatedAPI] }
         let ofHosts = cluster.nodes.flatMap { host in
+            // The Node and the pods of a reinstalled host look ready until Kubernetes misses its kubelet.
+            if hosts[host.name]?.hasNoKubelet == true { return [FindingName(nil, on: host.name)] }
             let ofUnits: [HealthPart] = [.runtime, .kubelet, .scheduler, .controllerManager]
             let ofProbe: [HealthPart] = [.dns, .service]
             let parts = (hosts[host.name] == nil ? ofUnits : []) + (probes[host.name] == nil ? ofProbe : [])

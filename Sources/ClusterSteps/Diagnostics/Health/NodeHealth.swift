@@ -26,6 +26,9 @@ struct NodeHealth: ChangingFact {
         var resolved: [String] = []
         /// The name server that the kubelet gives to pods, a blank, and the cluster's domain; nil if they were not read.
         var dns: String?
+
+        /// A missing unit alone does not prove this, because somebody may run the kubelet under another name.
+        var hasNoKubelet: Bool { units["kubelet"] == nil && server.isEmpty }
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

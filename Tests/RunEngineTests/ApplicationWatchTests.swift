@@ -9,10 +9,11 @@ struct ApplicationWatchTests {
     /// A healthy cluster with 40 DaemonSets, of which the first can be broken.
     private struct Source: HealthSource, ApplicationSource {
         var isReadable = true
+        var health = HealthSnapshot()
         var isBroken: @Sendable (String) -> Bool = { _ in false }
 
         func hosts(toAskAfter batch: [HostName], in cluster: Cluster) -> Set<HostName> { [] }
-        func snapshot(of cluster: Cluster, asking: Set<HostName>) -> HealthSnapshot { HealthSnapshot() }
+        func snapshot(of cluster: Cluster, asking: Set<HostName>) -> HealthSnapshot { health }
         func quickSnapshot(of cluster: Cluster, asking: Set<HostName>, reusing: FactCache?) -> HealthSnapshot {
             HealthSnapshot()
         }
@@ -93,6 +94,18 @@ struct ApplicationWatchTests {
     func later(turn: Int, code: ExitCode) async throws {
         let source = Source { $0 == "worker1" && changed >= turn }
         #expect(try await execute(trial.journal(for: plan), source).exitCode == code && changed == turn)
+    }
+
+    @Test(
+        "the pods of a node that has just failed are not awaited, unless it is only unreachable or has a later turn",
+        arguments: [("worker1", false, ExitCode.done), ("worker1", true, .deadline), ("worker2", false, .deadline)]
+    )
+    func failedBeforeRun(name: String, isUnreachable: Bool, code: ExitCode) async throws {
+        let host = try #require(HostName(name))
+        var source = Source { [trial] in $0 == name && !trial.hosts[$0].effects.isEmpty }
+        source.health.unverified = [FindingName(nil, on: host)]
+        if isUnreachable { source.health.findings = [.init(FindingName(.host, on: host), .down, "no answer")] }
+        #expect(try await execute(trial.journal(for: plan), source).exitCode == code)
     }
 
     @Test("no turn starts without its baseline, and one that the operator allows is not reported as measured")

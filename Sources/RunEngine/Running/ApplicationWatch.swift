@@ -48,12 +48,13 @@ struct ApplicationWatch: Sendable {
     }
 
     /// Returns why the pods cannot be read, or nil.
-    mutating func record(_ nodes: [Host], before turn: Turn) async throws -> String? {
+    mutating func record(_ nodes: [Host], except failed: Set<HostName>, before turn: Turn) async throws -> String? {
         guard let look = await source?.running(on: nodes, in: plan.cluster) else { return nil }
         try Task.checkCancellation()
         switch look {
         case .couldNotLook(let why): return why.event
-        case .seen(let (pods, clock)):
+        case .seen(let (listed, clock)):
+            let pods = listed.filter { !failed.contains($0.host) }
             try write(
                 ApplicationHistory.notes(of: TurnBaseline(of: turn, at: executor.time.now, clock: clock, pods: pods))
             )

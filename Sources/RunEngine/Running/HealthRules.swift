@@ -59,6 +59,15 @@ extension HealthSnapshot {
     /// Whether a run on this cluster can only be a repair.
     var isBroken: Bool { !outages.isEmpty || findings.contains { $0.state == .down && $0.isAbout(Self.controlPlane) } }
 
+    /// The hosts whose runtime, kubelet or Node has failed.
+    ///
+    /// A host that only does not answer over SSH may still run its pods.
+    var failedNodes: Set<HostName> {
+        let failed = unverified.filter { $0.part == nil }.compactMap(\.host)
+        let unreachable = findings.filter { $0.isAbout([.host]) }.compactMap(\.name.host)
+        return Set(failed).subtracting(unreachable)
+    }
+
     var hasNoAPI: Bool { [.node, .systemPods, .service].allSatisfy { unverified.contains(FindingName($0)) } }
 }
 

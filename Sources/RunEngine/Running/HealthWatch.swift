@@ -60,17 +60,20 @@ struct HealthWatch: Sendable {
         let stage = plan.stages[turn.stage]
         guard source != nil, stage.batches[turn.batch].contains(where: { executor.willChange($0, inStage: turn.stage) })
         else { return nil }
-        if before == nil, let unread = try await recordHealth(in: stage) { return unread }
+        let isFirstTurn = before == nil
+        if isFirstTurn, let unread = try await recordHealth(in: stage) { return unread }
         let nodes = applications.nodesToRecord(before: turn)
         guard let before, !nodes.isEmpty else { return nil }
         let names = nodes.map { FindingName(.application, on: $0.name) }
         let isRepair = isRecovery || before.isBroken && !applications.hasBaselines
         let isOptional = isRepair || names.allSatisfy { $0.isCovered(by: ignored) }
+        // Kubernetes needs up to a minute to mark the pods of a failed node. By a later turn, the node may work again.
+        let failed = isFirstTurn ? before.failedNodes : []
         let began = executor.time.uptime
         let problem = try await executor.repeating(for: isOptional ? .zero : plan.cluster.settleTimeout) {
             // The API of a cluster that was down would report pods as they were before the outage.
             if isRepair, before.hasNoAPI { return "the API was down before the run" }
-            let problem = try await applications.record(nodes, before: turn)
+            let problem = try await applications.record(nodes, except: failed, before: turn)
             if let problem, !isOptional {
                 try report("reading the pods again: \(problem)", passed: false, in: stage, since: began)
             }
